@@ -348,6 +348,16 @@ paths:
       parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}, {$ref: "#/components/parameters/match"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [crossSlot], properties: {crossSlot: {type: string, enum: [atomic, refuse, serve]}}}}}}
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/eviction:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    put:
+      summary: Set which keys a table evicts at its storage quota
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/match"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [eviction], properties: {eviction: {$ref: "#/components/schemas/Eviction"}}}}}}
+      responses:
+        "200": {description: The table, content: {application/json: {schema: {$ref: "#/components/schemas/Table"}}}}
+        default: {$ref: "#/components/responses/Error"}
   /api/v1/tables/{table}/replication:
     parameters: [{$ref: "#/components/parameters/table"}]
     put:
@@ -476,7 +486,57 @@ paths:
                 name: {type: string}
                 at: {type: string, default: now, description: "ISO 8601 (UTC without an offset), a Unix time, or an age such as 10m"}
                 password: {type: string, minLength: 1, maxLength: 512, description: "Default: the source's"}
+                ttl: {$ref: "#/components/schemas/BranchTtl"}
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/restore:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    post:
+      summary: Restore a serverless table in place
+      description: Give at, from or both. The name, number, logins and connections stay, and the replaced state is kept as a branch.
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                at: {type: string, default: now, description: "ISO 8601 (UTC without an offset), a Unix time, or an age such as 10m"}
+                from: {type: string, description: "Another serverless table of the tenant. Default: the table itself"}
+                keepAs: {$ref: "#/components/schemas/KeepAs"}
+                ttl: {$ref: "#/components/schemas/BranchTtl"}
+      responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/reset:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    post:
+      summary: Reset a branch to its parent's data
+      description: A restore in place from the parent. A table without a parent returns 409 `no_parent`.
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                at: {type: string, default: now, description: "ISO 8601 (UTC without an offset), a Unix time, or an age such as 10m"}
+                keepAs: {$ref: "#/components/schemas/KeepAs"}
+                ttl: {$ref: "#/components/schemas/BranchTtl"}
+      responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/ttl:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    put:
+      summary: Set when a branch is dropped
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/match"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [ttl], properties: {ttl: {$ref: "#/components/schemas/BranchTtl"}}}}}}
+      responses:
+        "200": {description: The table, content: {application/json: {schema: {$ref: "#/components/schemas/Table"}}}}
+        default: {$ref: "#/components/responses/Error"}
   /api/v1/tables/{table}/timeline:
     parameters: [{$ref: "#/components/parameters/table"}]
     get:
@@ -810,8 +870,8 @@ paths:
   /api/v1/backups/{backup}/restore:
     parameters: [{$ref: "#/components/parameters/backup"}]
     post:
-      summary: Create a table from a backup
-      description: Omitted fields are as in the backup. A time that no archive covers returns 409 `outside_window`.
+      summary: Create a table from a backup, or restore one in place
+      description: Give name or replace. Omitted fields are as in the backup. A time that no archive covers returns 409 `outside_window`.
       requestBody:
         required: true
         content:
@@ -819,9 +879,11 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              required: [name]
               properties:
                 name: {type: string}
+                replace: {type: string, description: "The serverless table to restore in place; only at, keepAs and ttl go with it"}
+                keepAs: {$ref: "#/components/schemas/KeepAs"}
+                ttl: {$ref: "#/components/schemas/BranchTtl"}
                 at: {type: string, description: "ISO 8601, an age such as 10m, or now"}
                 serverless: {type: boolean}
                 log: {type: string, enum: [binlog, raft]}
@@ -840,7 +902,7 @@ paths:
     post:
       summary: Create a tenant
       x-role: operator
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [name], properties: {name: {type: string, description: A lowercase DNS label}, password: {type: string}, generatePassword: {type: boolean, default: false, description: Instead of password; the reply has it as generatedPassword}, limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}, compute: {$ref: "#/components/schemas/ComputeClass"}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [name], properties: {name: {type: string, description: A lowercase DNS label}, password: {type: string}, generatePassword: {type: boolean, default: false, description: Instead of password; the reply has it as generatedPassword}, limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}, compute: {$ref: "#/components/schemas/ComputeClass"}, databases: {$ref: "#/components/schemas/Databases"}}}}}}
       responses: {"201": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tenants/{tenant}:
     parameters: [{$ref: "#/components/parameters/tenant"}]
@@ -849,11 +911,11 @@ paths:
       x-role: viewer
       responses: {"200": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
     put:
-      summary: Change a tenant's limits or allow list
-      description: Omitted fields stay unchanged. A tenant can change only its allow list.
+      summary: Change a tenant's settings
+      description: Omitted fields stay unchanged. A tenant can change only its allow list and databases.
       x-role: operator
       parameters: [{$ref: "#/components/parameters/match"}]
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}, compute: {$ref: "#/components/schemas/ComputeClass"}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}, compute: {$ref: "#/components/schemas/ComputeClass"}, databases: {$ref: "#/components/schemas/Databases"}}}}}}
       responses: {"200": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
     delete:
       summary: Delete a tenant with its backups, tokens and accounts
@@ -1047,7 +1109,9 @@ components:
         url: {type: string, description: For Redis clients; replace PASSWORD}
         password: {type: boolean}
         generatedPassword: {type: string, description: Only in the reply to the request that generated it}
+        generatedToken: {type: string, description: "With generatedPassword: the login token, for clients that send only a password"}
         tables: {type: integer}
+        databases: {$ref: "#/components/schemas/Databases"}
         limits: {$ref: "#/components/schemas/TenantLimits"}
         allowList: {$ref: "#/components/schemas/AllowList"}
         compute: {$ref: "#/components/schemas/ComputeClass"}
@@ -1055,6 +1119,10 @@ components:
         createdAt: {type: string, format: date-time}
         etag: {type: string}
     ComputeClass: {type: string, enum: [shared, dedicated, auto], description: "Whether tables share a process with other tenants. Of the tenant default, the class that new tenants and its new tables start with."}
+    Databases: {type: string, enum: [shared, separate], description: "Whether databases 0 to 15 share channels, scripts, functions, users and CONFIG values. Default from feature level 3: shared."}
+    Eviction: {type: string, enum: [noeviction, allkeys-lru, allkeys-lfu, allkeys-random, volatile-lru, volatile-lfu, volatile-random, volatile-ttl]}
+    BranchTtl: {type: string, description: "The time from now until the branch is dropped, such as 12h or 7d, or never"}
+    KeepAs: {type: string, description: "The name of the branch that keeps the replaced state. Default: TABLE-before-TIME"}
     Promotion: {type: string, enum: [none, load, crash], description: Why a dedicated node is wanted in spite of the class}
     AllowList: {type: array, maxItems: 64, items: {type: string, example: 192.0.2.0/24}, description: The networks that Redis clients may connect from; empty allows all}
     Limits:
@@ -1144,6 +1212,8 @@ components:
         sourceId: {type: integer, description: Branches only}
         sourceDropped: {type: boolean, description: Branches only}
         at: {type: string, format: date-time, description: The time that the inherited data reaches}
+        expiresAt: {type: string, format: date-time, description: When the branch is dropped}
+        replaced: {type: boolean, description: The branch keeps a state that a restore in place replaced}
     Timeline:
       type: object
       properties:
@@ -1151,6 +1221,7 @@ components:
         retention: {$ref: "#/components/schemas/Retention"}
         retentionMs: {type: integer}
         earliest: {type: string, format: date-time}
+        earliestRestore: {type: string, format: date-time, description: "How far back a restore in place reaches, through replaced states"}
         latest: {type: string, format: date-time}
         uploadedUntil: {type: string, format: date-time, description: The newest write in the object store; absent if there is none}
         storedBytes: {type: integer}
@@ -1420,6 +1491,7 @@ components:
         job: {$ref: "#/components/schemas/Job"}
         lineage: {$ref: "#/components/schemas/Lineage"}
         serverless: {$ref: "#/components/schemas/ServerlessTable"}
+        eviction: {$ref: "#/components/schemas/Eviction"}
     Node:
       type: object
       properties:

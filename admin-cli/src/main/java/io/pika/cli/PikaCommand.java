@@ -43,6 +43,7 @@ import io.pika.cli.command.process.ServerCommand;
 import io.pika.cli.command.process.UpCommand;
 import io.pika.cli.command.table.ReadConsistencyCommand;
 import io.pika.cli.command.table.RelocateCommand;
+import io.pika.cli.command.table.RestoreCommands;
 import io.pika.cli.command.table.ScaleCommand;
 import io.pika.cli.command.table.TableCommands;
 import io.pika.cli.command.tenant.EncryptionCommands;
@@ -154,7 +155,9 @@ public final class PikaCommand implements Runnable {
     if (table != null) {
       table.addSubcommand(new RelocateCommand(surroundings))
           .addSubcommand(new ReadConsistencyCommand(surroundings))
-          .addSubcommand(new ScaleCommand(surroundings));
+          .addSubcommand(new ScaleCommand(surroundings))
+          .addSubcommand(new RestoreCommands.Restore(surroundings))
+          .addSubcommand(new RestoreCommands.Reset(surroundings));
     }
     root.getCommandSpec().version("pika " + surroundings.version());
     Screen screen = surroundings.screen();

@@ -8,8 +8,10 @@ import io.pika.manager.backup.BackupJobs;
 import io.pika.manager.backup.BackupScheduler;
 import io.pika.manager.backup.StoreMarking;
 import io.pika.manager.balance.Balancer;
+import io.pika.manager.branch.BranchExpiry;
 import io.pika.manager.branch.BranchTasks;
 import io.pika.manager.branch.DescriptorPublisher;
+import io.pika.manager.branch.ExchangeTasks;
 import io.pika.manager.control.Term;
 import io.pika.manager.history.Recorder;
 import io.pika.manager.rest.RestServer;
@@ -21,6 +23,7 @@ import io.pika.manager.task.Task;
 import io.pika.manager.task.TaskRunner;
 import io.pika.manager.task.Workers;
 import io.pika.manager.tenant.KeyMaintenance;
+import io.pika.manager.tenant.StorageUpkeep;
 import io.pika.manager.tenant.TenantMaintenance;
 import java.util.EnumMap;
 import java.util.List;
@@ -38,7 +41,9 @@ final class BackgroundWork implements AutoCloseable {
     backup = new MetadataBackup(store, terms, channels);
     Map<JobKind, Task> tasks = new EnumMap<>(new BranchTasks(channels).byKind());
     tasks.putAll(BackupJobs.tasks());
-    workers = List.of(new Workers<>("tasks", terms, new TaskRunner(channels, tasks)),
+    workers = List.of(new Workers<>("tasks", terms, new TaskRunner(channels, ExchangeTasks.around(tasks))),
+        new Workers<>("branch-expiry", terms, new BranchExpiry(System::currentTimeMillis)),
+        new Workers<>("storage-upkeep", terms, new StorageUpkeep(System::currentTimeMillis)),
         new Workers<>("balancer", terms, new Balancer(settings.get(ManagerSettings.BALANCE_INTERVAL))),
         new Workers<>("autoscaler", terms, new ScalingLoop(settings.get(ManagerSettings.AUTOSCALE_WINDOW))),
         new Workers<>("backups", terms, new BackupScheduler(System::currentTimeMillis)),

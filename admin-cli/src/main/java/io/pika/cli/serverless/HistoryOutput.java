@@ -62,8 +62,10 @@ public final class HistoryOutput {
   }
 
   private static String lineage(TableBody.Lineage lineage) {
-    return lineage.kind() + " of " + lineage.source()
+    return (Boolean.TRUE.equals(lineage.replaced()) ? "replaced state" : lineage.kind()) + " of "
+        + lineage.source()
         + (Boolean.TRUE.equals(lineage.sourceDropped()) ? " (dropped)" : "")
-        + (lineage.at() == null ? "" : " as of " + lineage.at());
+        + (lineage.at() == null ? "" : " as of " + lineage.at())
+        + (lineage.expiresAt() == null ? "" : ", expires " + lineage.expiresAt());
   }
 }

@@ -43,7 +43,8 @@ public final class TenantOutput {
       TABLE_LIMITS,
       List.of(limit("monthly units", "monthlyRequestUnits", Long::toString), SPEND,
           Column.computed("allow list",
-              row -> row.path("allowList").isEmpty() ? "any address" : Cells.text(row.path("allowList")))))
+              row -> row.path("allowList").isEmpty() ? "any address" : Cells.text(row.path("allowList"))),
+          Column.of("databases", "databases")))
       .flatMap(List::stream).toList();
 
   public static final List<Column> KEYS = List.of(Column.of("key", "id"), Column.of("created", "createdAt"),
@@ -66,6 +67,9 @@ public final class TenantOutput {
     List<Column> fields = new ArrayList<>();
     if (hasTenant(table)) {
       fields.addAll(List.of(Column.of("tenant", "tenant"), Column.of("database", "database")));
+    }
+    if (!hasTenant(table) && table.database() != table.id()) {
+      fields.add(Column.of("database", "database"));
     }
     if (table.limits().values().stream().anyMatch(limit -> limit > 0)) {
       fields.addAll(TABLE_LIMITS);

@@ -9,7 +9,7 @@ public final class FeatureLevel {
   public static final int CLASSIC = 1;
   /** Node roles, serverless tables, tenants, cross-slot transactions, and version 1 of the WAL and object formats. */
   public static final int SERVERLESS = 2;
-  /** The object store's marker, automatic metadata backups, archived usage and shared compute nodes. */
+  /** The object store's marker, automatic metadata backups, archived usage, shared compute nodes, shared databases, eviction and restores in place. */
   public static final int SAFEGUARDS = 3;
 
   /** The lowest level this build supports. */

@@ -59,9 +59,20 @@ public record Serverless(int walGroup, Storage storage, long suspendAfterMs, Act
    * @param keys key count at the last clean suspend
    * @param idleWaits the blocking commands known to find nothing in the suspended table, encoded by its last compute node for gateways.
    *     Empty in other phases and after a compute failure
+   * @param nextExpiryMs no key of the suspended table expires before this time; 0 if none expires at all. Needs feature level 3
    */
-  public record Activation(Phase phase, String error, long keys, Bytes idleWaits) {
+  public record Activation(Phase phase, String error, long keys, Bytes idleWaits, long nextExpiryMs) {
     public static final int MAX_IDLE_WAITS_BYTES = 8192;
+    /** As {@code nextExpiryMs}, when the table's last writer could not tell. */
+    public static final long UNKNOWN_EXPIRY = 1;
+
+    public Activation(Phase phase, String error, long keys, Bytes idleWaits) {
+      this(phase, error, keys, idleWaits, 0);
+    }
+
+    public Activation withNextExpiry(long atMs) {
+      return new Activation(phase, error, keys, idleWaits, atMs);
+    }
 
     public static Activation of(Phase phase, long keys) {
       return new Activation(phase, "", keys, Bytes.of(new byte[0]));

@@ -152,6 +152,11 @@ public record Table(int id, String name, int slots, TableState state, boolean bl
     return tenancy.databaseOf(id);
   }
 
+  /** See {@link Tenancy#scopeOf}. */
+  public int scope() {
+    return tenancy.scopeOf(id);
+  }
+
   public Limits limits() {
     return tenancy.limits();
   }

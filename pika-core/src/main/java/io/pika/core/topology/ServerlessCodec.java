@@ -92,6 +92,7 @@ public final class ServerlessCodec {
         .setSuspendAfterMs(table.suspendAfterMs()).setPhase(encode(activation.phase()))
         .setError(activation.error()).setKeys(activation.keys()).setRetentionMs(table.retentionMs())
         .setHistoryFromMs(table.historyFromMs())
+        .setNextExpiryMs(activation.nextExpiryMs())
         .setIdleWaits(ByteString.copyFrom(activation.idleWaits().array())).build();
   }
 
@@ -99,7 +100,7 @@ public final class ServerlessCodec {
     return new Serverless(entry.getWalGroup(),
         new Serverless.Storage(entry.getStorageNode(), entry.getStorageGeneration(), entry.getObjectPrefix()),
         entry.getSuspendAfterMs(), new Serverless.Activation(decode(entry.getPhase()), entry.getError(),
-            entry.getKeys(), Bytes.of(entry.getIdleWaits().toByteArray())),
+            entry.getKeys(), Bytes.of(entry.getIdleWaits().toByteArray()), entry.getNextExpiryMs()),
         entry.hasRetentionMs() ? entry.getRetentionMs() : Serverless.DEFAULT_RETENTION_MS,
         entry.hasLayout() ? LayoutCodec.decode(entry.getLayout()) : ComputeLayout.EMPTY,
         entry.hasScaling() ? LayoutCodec.decode(entry.getScaling()) : Scaling.DEFAULT,

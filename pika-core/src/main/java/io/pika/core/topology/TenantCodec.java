@@ -15,22 +15,24 @@ public final class TenantCodec {
   public static TenantEntry encode(Tenant tenant) {
     return TenantEntry.newBuilder().setId(tenant.id()).setName(tenant.name())
         .setPasswordHash(tenant.passwordHash())
-        .setLimits(encode(tenant.limits()))
+        .setLimits(encode(tenant.limits())).setSharedDatabases(tenant.sharedDatabases())
         .addAllAllowList(tenant.allowList().stream().map(Cidr::toString).toList()).build();
   }
 
   public static Tenant decode(TenantEntry entry) {
     return new Tenant(entry.getId(), entry.getName(), entry.getPasswordHash(), decode(entry.getLimits()),
-        entry.getAllowListList().stream().map(Cidr::parse).toList());
+        entry.getAllowListList().stream().map(Cidr::parse).toList(), entry.getSharedDatabases());
   }
 
   public static TenancyEntry encode(Tenancy tenancy) {
     return TenancyEntry.newBuilder().setTenant(tenancy.tenant()).setDatabase(tenancy.database())
-        .setLimits(encode(tenancy.limits())).build();
+        .setLimits(encode(tenancy.limits())).setScope(tenancy.scope()).setHeld(tenancy.held())
+        .setEvictAtBytes(tenancy.evictAtBytes()).build();
   }
 
   public static Tenancy decode(TenancyEntry entry) {
-    return new Tenancy(entry.getTenant(), entry.getDatabase(), decode(entry.getLimits()));
+    return new Tenancy(entry.getTenant(), entry.getDatabase(), decode(entry.getLimits()), entry.getScope(),
+        entry.getHeld(), entry.getEvictAtBytes());
   }
 
   private static LimitsEntry encode(Limits limits) {

@@ -1,9 +1,12 @@
 package io.pika.core.topology;
 
 import io.pika.core.model.Acks;
+import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.AttachmentSet;
 import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.EvictionPolicy;
+import io.pika.core.model.Limits;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.RaftGroup;
 import io.pika.core.model.Table;
@@ -36,6 +39,8 @@ public final class Topology {
   /** Some of them once more, by the lowest bits of their ids: every command asks twice, and the map took up to 5 % of a pipeline's time. Written first. */
   private final AtomicReferenceArray<@Nullable Table> atHand = new AtomicReferenceArray<>(AT_HAND);
   private final ConcurrentHashMap<String, Table> tablesByName = new ConcurrentHashMap<>();
+  /** The tables that have another table's id as their scope, by that id. */
+  private final ConcurrentHashMap<Integer, Table> restored = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Integer, Table> replicated = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Integer, NodeInfo> nodes = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<AttachedTo, AttachmentSet> attachments = new ConcurrentHashMap<>();
@@ -87,15 +92,58 @@ public final class Topology {
 
   /** The table that {@code SELECT number} means for a tenant. Only the default tenant's tables are found while they are being dropped. */
   public @Nullable Table database(int tenant, int number) {
-    Table table = tenant == Tenant.DEFAULT_ID ? table(number) : tenants.database(tenant, number);
+    Table table = tenant == Tenant.DEFAULT_ID ? inScope(number) : tenants.database(tenant, number);
     return table != null && table.tenant() == tenant ? table : null;
+  }
+
+  /** The only table of a scope that is not a shared server's. */
+  public @Nullable Table inScope(int scope) {
+    Table table = restored.isEmpty() ? null : restored.get(scope);
+    table = table == null ? table(scope) : table;
+    return table != null && table.scope() == scope ? table : null;
+  }
+
+  /** See {@link Table#scope}. An unknown id, which may be a scope already, is returned as it is. */
+  public int scope(int id) {
+    Table table = table(id);
+    return table == null ? id : table.scope();
+  }
+
+  /** See {@link Tenancy#holderOf}. An unknown id is returned as it is. */
+  public int holder(int id) {
+    Table table = table(id);
+    return table == null ? id : table.tenancy().holderOf(id);
+  }
+
+  /** A table's own setting, or else that of its shared server. */
+  public @Nullable Attachment setting(int table, String name) {
+    Attachment own = attachments(table, AttachmentKind.SETTING).get(name);
+    return own == null ? attachments(holder(table), AttachmentKind.SETTING).get(name) : own;
+  }
+
+  public EvictionPolicy evictionPolicy(int table) {
+    return EvictionPolicy.stored(setting(table, EvictionPolicy.SETTING));
+  }
+
+  /** The size above which a table evicts keys; 0 if it never does. */
+  public long evictAtBytes(Table table) {
+    Tenant tenant = tenant(table.tenant());
+    long bytes = table.tenancy().storageBudget(tenant == null ? Limits.NONE : tenant.limits());
+    return bytes > 0 && evictionPolicy(table.id()).evicts() ? bytes : 0;
+  }
+
+  /** The tables that have the same scope as this one, which is among them. */
+  public List<Table> sameScope(Table table) {
+    return table.tenancy().sharesServer()
+        ? tablesOf(table.tenant()).stream().filter(other -> other.tenancy().sharesServer()).toList()
+        : List.of(table);
   }
 
   /** The tables that {@link #database} finds, by number. For the default tenant this scans all tables. */
   public List<Table> tablesOf(int tenant) {
     return tenant == Tenant.DEFAULT_ID
         ? tables.values().stream().filter(table -> table.tenant() == tenant)
-            .sorted(Comparator.comparingInt(Table::id)).toList()
+            .sorted(Comparator.comparingInt(Table::database)).toList()
         : tenants.tablesOf(tenant);
   }
 
@@ -121,7 +169,7 @@ public final class Topology {
     return Collections.unmodifiableCollection(nodes.values());
   }
 
-  /** What is attached to a table; the empty set also for a table that is not known. */
+  /** What is attached to a table or a {@link #holder}; the empty set also for one that is not known. */
   public AttachmentSet attachments(int table, AttachmentKind kind) {
     return attachments.getOrDefault(new AttachedTo(table, kind), AttachmentSet.EMPTY);
   }
@@ -153,6 +201,7 @@ public final class Topology {
     change.removedNodes().forEach(nodes::remove);
     config = Objects.requireNonNullElse(change.config(), change.snapshot() ? ClusterConfig.CLASSIC : config);
     change.removedTables().forEach(this::remove);
+    change.removedTenants().forEach(tenant -> detach(Tenant.serverScope(tenant)));
     tenants.apply(change);
     // Before the tables: a table that a client finds has its users.
     if (!change.snapshot()) {
@@ -215,6 +264,12 @@ public final class Topology {
     atHand.set(table.id() & AT_HAND - 1, table);
     Table previous = tables.put(table.id(), table);
     tenants.replaceTable(previous, table);
+    if (table.tenancy().scope() > 0) {
+      restored.put(table.scope(), table);
+    }
+    if (previous != null && previous.scope() != table.scope()) {
+      restored.remove(previous.scope(), previous);
+    }
     if (table.isReplicated()) {
       replicated.put(table.id(), table);
     } else {
@@ -226,11 +281,15 @@ public final class Topology {
     }
   }
 
+  private void detach(int holder) {
+    for (AttachmentKind kind : AttachmentKind.values()) {
+      attachments.remove(new AttachedTo(holder, kind));
+    }
+  }
+
   /** By value, because a table that was dropped or renamed may have left its name to another one. */
   private void remove(int id) {
-    for (AttachmentKind kind : AttachmentKind.values()) {
-      attachments.remove(new AttachedTo(id, kind));
-    }
+    detach(id);
     replicated.remove(id);
     withAcks.remove(id);
     atHand.compareAndSet(id & AT_HAND - 1, tables.get(id), null);
@@ -238,6 +297,7 @@ public final class Topology {
     tenants.replaceTable(table, null);
     if (table != null) {
       tablesByName.remove(table.name(), table);
+      restored.remove(table.scope(), table);
     }
   }
 

@@ -46,7 +46,7 @@ public final class BranchTasks {
   }
 
   /** A time of 0 includes every write that is acknowledged by now. */
-  public static Request.Order branchOrder(TableRecord source, Request.Creation branch, long atMs,
+  public static Request.RestoreTable branchOrder(TableRecord source, Request.Creation branch, long atMs,
       Origin origin) {
     Lineage lineage = new Lineage(Lineage.Kind.BRANCH, source.name(), source.id(),
         source.asServerless().storage().prefix(), atMs);

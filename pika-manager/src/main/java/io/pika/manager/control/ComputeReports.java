@@ -70,7 +70,7 @@ public final class ComputeReports {
         yield isIdle(table) ? advance(report, Activation.of(Phase.SUSPENDING, 0)) : null;
       }
       case COMPUTE_RELEASED -> advance(report, new Activation(Phase.SUSPENDED, "", report.getKeys(),
-          Bytes.of(report.getIdleWaits().toByteArray())));
+          Bytes.of(report.getIdleWaits().toByteArray()), report.getNextExpiryMs()));
       case COMPUTE_FAILED ->
         new Request.EndActivation(table.id(), report.getEpoch(), pool.get(), error(report));
       case COMPUTE_PREPARED -> prepared(table, report.getNodeId());

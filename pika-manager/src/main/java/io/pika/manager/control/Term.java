@@ -76,6 +76,14 @@ public record Term(ClusterState state, Controller controller, TopologyFeed feed,
         .allMatch(node -> !node.isAlive() || node.appliedVersion() >= version), patience);
   }
 
+  /** Like {@link #awaitNodes}, for all nodes that take clients. One that seems dead may still serve them. */
+  public boolean awaitGateways(long version, Duration timeout) throws InterruptedException {
+    return reports.await(
+        () -> state.nodes().stream().filter(node -> node.info().acceptsClients())
+            .allMatch(node -> reports.of(node.id()).appliedVersion() >= version),
+        timeout);
+  }
+
   public void registered(int node, NodeReports.Process process) {
     serverless().heard(node);
     reports.registered(node, process);

@@ -108,18 +108,36 @@ public final class TopologyFeed {
     lock.lock();
     try {
       Map<AttachmentKey, Attachment> own = new TreeMap<>();
-      for (AttachmentKind kind : AttachmentKind.values()) {
-        // A stream would first count the attachments of all later tables.
-        for (Map.Entry<AttachmentKey, Attachment> each : attachments.tailMap(new AttachmentKey(id, kind, ""))
-            .entrySet()) {
-          if (each.getKey().table() != id || each.getKey().kind() != kind) {
-            break;
-          }
-          own.put(each.getKey(), each.getValue());
-        }
+      addAttachments(id, own);
+      TableRecord known = tables.get(id);
+      if (known != null && known.holder() != id) {
+        addAttachments(known.holder(), own);
       }
       return Optional.ofNullable(tables.get(id)).map(table -> new TableSnapshot(version, table, own,
           tenants.getOrDefault(table.tenant(), TenantRecord.DEFAULT)));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void addAttachments(int holder, Map<AttachmentKey, Attachment> found) {
+    // A stream would first count the attachments of all later tables.
+    for (Map.Entry<AttachmentKey, Attachment> each : attachments
+        .tailMap(AttachmentKey.first(holder, AttachmentKind.USER)).entrySet()) {
+      if (each.getKey().table() != holder) {
+        break;
+      }
+      found.put(each.getKey(), each.getValue());
+    }
+  }
+
+  /** The attachments of a tenant's shared databases, whether it uses them yet or not. */
+  public Map<AttachmentKey, Attachment> attachmentsOfTenant(int tenant) {
+    lock.lock();
+    try {
+      Map<AttachmentKey, Attachment> found = new TreeMap<>();
+      addAttachments(Tenant.serverScope(tenant), found);
+      return found;
     } finally {
       lock.unlock();
     }
@@ -312,6 +330,7 @@ public final class TopologyFeed {
         visible.add(table.table());
         attached.putAll(table.attachments());
       }
+      owner.forEach(tenant -> addAttachments(Tenant.serverScope(tenant.id()), attached));
       return new Next.Snapshot(
           new Chunks(version, era, config, List.copyOf(nodes.values()), visible, attached, owner), version);
     } finally {
@@ -327,6 +346,10 @@ public final class TopologyFeed {
   }
 
   private long version(int table, String kind) {
+    TenantRecord tenant = Tenant.isServerScope(table) ? tenants.get(Tenant.ofServerScope(table)) : null;
+    if (tenant != null) {
+      return AttachmentKind.of(kind).map(tenant.attached()::get).orElse(0L);
+    }
     TableRecord record = tables.get(table);
     return record == null ? 0 : AttachmentKind.of(kind).map(record::attachedVersion).orElse(0L);
   }
@@ -384,7 +407,9 @@ public final class TopologyFeed {
       }
       int bytes = 0;
       while (bytes < CHUNK_BYTES && tenants.hasNext()) {
-        TenantEntry entry = TenantCodec.encode(tenants.next().tenant());
+        TenantRecord tenant = tenants.next();
+        tenant.attached().forEach((kind, since) -> addPieces(Tenant.serverScope(tenant.id()), kind, since));
+        TenantEntry entry = TenantCodec.encode(tenant.tenant());
         bytes += entry.getSerializedSize();
         update.addTenants(entry);
       }

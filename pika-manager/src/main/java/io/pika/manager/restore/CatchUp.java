@@ -5,6 +5,7 @@ import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
+import io.pika.core.topology.AttachmentsChange;
 import io.pika.core.topology.TopologyChange;
 import io.pika.manager.rpc.TopologyCollector.Offer;
 import io.pika.manager.state.Change;
@@ -179,6 +180,8 @@ final class CatchUp {
     metadata.apply(new Change.TenantPut(new TenantRecord(tenant, base.createdAtMs(), base.deleting(),
         new TenantRecord.Sequences(numbers.firstTable(), Math.max(numbers.nextDatabase(), nextDatabase),
             numbers.nextJob(), Math.max(1, numbers.backupJobs())),
-        tenant.equals(base.tenant()) ? base.descriptorCursor() : 1, base.compute())));
+        tenant.equals(base.tenant()) ? base.descriptorCursor() : 1, base.compute(),
+        topology.attachments().stream().filter(set -> set.table() == Tenant.serverScope(tenant.id()))
+            .collect(Collectors.toMap(AttachmentsChange::kind, AttachmentsChange::version, Math::max)))));
   }
 }

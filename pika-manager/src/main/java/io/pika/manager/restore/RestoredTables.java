@@ -67,7 +67,8 @@ final class RestoredTables {
   private TableRecord merge(Table table, Map<AttachmentKind, Long> attached, @Nullable TableRecord known,
       long backupMs) {
     TableDetails details = new TableDetails(known == null ? null : known.details().lineage(),
-        table.isServerless() ? version : TableDetails.NONE.unpublishedVersion(), table.tenancy(),
+        table.isServerless() ? version : TableDetails.NONE.unpublishedVersion(),
+        table.tenancy().withHeld(false),
         table.keyRanges(), known == null ? BalancePolicy.OFF : known.details().balance(),
         table.readConsistency(), known == null ? ComputePolicy.DEDICATED : known.details().compute());
     boolean reshaping = state.runningJob(table.id(), JobKind.SET_REPLICATION) != null;

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
 import io.pika.core.grpc.ComputeCredential;
 import io.pika.core.grpc.ComputeKeys;
+import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.PasswordHash;
@@ -20,6 +21,7 @@ import io.pika.core.topology.TenantCodec;
 import io.pika.core.topology.TopologyCodec;
 import io.pika.manager.control.TopologyFeed;
 import io.pika.manager.control.TopologyFeed.Next;
+import io.pika.manager.state.table.AttachmentKey;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /**
  * One compute node's topology stream: itself, the trusted nodes, and its tenant's serverless tables without password hashes. A shared node
@@ -129,14 +132,21 @@ final class ComputeTopology implements TopologyWatcher.Source {
           .toList();
       update.clearRemovedTenants().addAllRemovedTenants(removed)
           .addTenants(redact(TenantCodec.encode(arrival.tenant().tenant())));
+      addAttachments(Tenant.serverScope(table.tenant()), arrival.tenant().attached(),
+          feed.attachmentsOfTenant(table.tenant()), update);
     }
     TableEntry entry = TopologyCodec.encode(table.table());
     noteRole(entry);
     show(entry, update);
-    table.attached().forEach((kind, version) -> {
-      AttachmentsEntry.Builder set = AttachmentsEntry.newBuilder().setTable(table.id()).setKind(kind.word())
+    addAttachments(table.id(), table.attached(), arrival.attachments(), update);
+  }
+
+  private static void addAttachments(int holder, Map<AttachmentKind, Long> versions,
+      Map<AttachmentKey, Attachment> all, TopologyUpdate.Builder update) {
+    versions.forEach((kind, version) -> {
+      AttachmentsEntry.Builder set = AttachmentsEntry.newBuilder().setTable(holder).setKind(kind.word())
           .setVersion(version);
-      arrival.attachments().entrySet().stream().filter(each -> each.getKey().kind() == kind)
+      all.entrySet().stream().filter(each -> each.getKey().isOf(holder, kind))
           .forEach(each -> set.addPuts(TopologyCodec.encode(each.getValue())));
       update.addAttachments(redact(set.build()));
     });
@@ -179,12 +189,13 @@ final class ComputeTopology implements TopologyWatcher.Source {
     copyNodes(update, visible);
     copyTables(update, visible);
     // A snapshot has only the node's own tenants, and may name them in an earlier chunk than their tables.
-    update.getTenantsList().stream()
-        .filter(entry -> shared
-            ? update.getSnapshot() || tenants.containsKey(entry.getId())
-            : isOwn(entry.getId()))
+    IntPredicate seesTenant = id -> shared ? update.getSnapshot() || tenants.containsKey(id) : isOwn(id);
+    update.getTenantsList().stream().filter(entry -> seesTenant.test(entry.getId()))
         .forEach(entry -> visible.addTenants(redact(entry)));
-    update.getAttachmentsList().stream().filter(set -> tables.containsKey(set.getTable()))
+    update.getAttachmentsList().stream()
+        .filter(set -> Tenant.isServerScope(set.getTable())
+            ? seesTenant.test(Tenant.ofServerScope(set.getTable()))
+            : tables.containsKey(set.getTable()))
         .forEach(set -> visible.addAttachments(redact(set)));
     if (update.getComplete() && (update.getSnapshot() || visible.getTablesCount() > 0)) {
       visible.setComputeCredential(credential(update.getVersion()));

@@ -29,6 +29,10 @@ import io.pika.core.rpc.Order;
 import io.pika.core.rpc.RegisterReply;
 import io.pika.core.rpc.RegisterRequest;
 import io.pika.core.rpc.Seen;
+import io.pika.core.rpc.StoredBytesReply;
+import io.pika.core.rpc.StoredBytesRequest;
+import io.pika.core.rpc.SwapDatabasesReply;
+import io.pika.core.rpc.SwapDatabasesRequest;
 import io.pika.core.rpc.TopologyUpdate;
 import io.pika.core.rpc.TopologyVersionReply;
 import io.pika.core.rpc.TopologyVersionRequest;
@@ -46,7 +50,6 @@ import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.AttachmentChanges;
 import io.pika.manager.state.rules.Registration;
-import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -304,6 +307,27 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
   }
 
   @Override
+  public void swapDatabases(SwapDatabasesRequest request, StreamObserver<SwapDatabasesReply> out) {
+    answer(out, () -> {
+      Term term = term();
+      refuseWhoKnowsMore(term, request.getClusterId(), request.getNodeId(), request.getSeen());
+      check(term, request.getClusterId(), request.getNodeId(), "");
+      return DatabaseSwaps.swap(term, request,
+          order -> await(term, new Request.Recorded(order, client(term, request.getNodeId()))));
+    });
+  }
+
+  @Override
+  public void getStoredBytes(StoredBytesRequest request, StreamObserver<StoredBytesReply> out) {
+    answer(out, () -> {
+      Term term = term();
+      check(term, request.getClusterId(), request.getNodeId(), "");
+      return StoredBytesReply.newBuilder()
+          .setBytes(request.getTablesList().stream().mapToLong(term.metering()::storedBytes).sum()).build();
+    });
+  }
+
+  @Override
   public void wakeTable(WakeTableRequest request, StreamObserver<WakeTableReply> out) {
     answer(out, () -> {
       Term term = term();
@@ -393,9 +417,8 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
     if (!refusal.code().equals(AttachmentChanges.CONFLICT)) {
       return refusal(refusal.message());
     }
-    TableRecord record = term.state().table(table);
     return ChangeAttachmentsReply.newBuilder().setConflict(true)
-        .setVersion(record == null ? 0 : record.attachedVersion(kind)).build();
+        .setVersion(term.state().attachedVersion(table, kind)).build();
   }
 
   private static ChangeAttachmentsReply refusal(String words) {

@@ -14,6 +14,7 @@ import io.pika.manager.state.cluster.Counters;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.JobStep;
 import io.pika.manager.state.table.AttachmentKey;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
@@ -168,14 +169,28 @@ public final class Draft implements StateView {
       changeTenant(new Change.TenantPut(tenant.jobTaken(job.kind())));
     }
     JobRecord after = job.withOwner(owner);
+    if (before != null && (!after.isRunning() || after.step() != JobStep.RUN)) {
+      releaseTables(before);
+    }
     jobs.put(after.id(), Optional.of(after));
     note("job", after.id(), new Change.JobPut(after));
+  }
+
+  /** However a job leaves its task, its tables serve again. */
+  private void releaseTables(JobRecord job) {
+    for (int id : job.isRunning() && job.step() == JobStep.RUN ? job.heldTables() : List.<Integer>of()) {
+      TableRecord table = table(id);
+      if (table != null && table.details().tenancy().held()) {
+        put(table.with(table.details().tenancy().withHeld(false), nextVersion));
+      }
+    }
   }
 
   private void changeTenant(Change.OfTenant change) {
     TenantRecord before = tenant(change.id());
     TenantRecord after = change instanceof Change.TenantPut put ? put.tenant() : null;
-    if (before == null || after == null || !before.tenant().equals(after.tenant())) {
+    if (before == null || after == null || !before.tenant().equals(after.tenant())
+        || !before.attached().equals(after.attached())) {
       topologyChanged();
     }
     tenants.put(change.id(), Optional.ofNullable(after));

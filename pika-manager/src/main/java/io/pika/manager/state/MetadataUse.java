@@ -1,6 +1,7 @@
 package io.pika.manager.state;
 
 import io.pika.core.model.Attachment;
+import io.pika.core.model.Tenant;
 import io.pika.core.model.TenantNames;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.access.TokenRecord;
@@ -70,8 +71,12 @@ public final class MetadataUse {
       case Change.TableGone gone -> table(state.table(gone.id()), null);
       case Change.AttachmentPut put -> attachment(state, put.key(), put.attachment());
       case Change.AttachmentGone gone -> attachment(state, gone.key(), null);
-      case Change.TenantPut put ->
+      case Change.TenantPut put -> {
         add(put.tenant().name(), Footprint.of(put.tenant()) - Footprint.of(state.tenant(put.id())));
+        if (state.tenant(put.id()) == null) {
+          add(byTenant, put.tenant().name(), attachedTo(Tenant.serverScope(put.id())));
+        }
+      }
       case Change.TenantGone gone -> {
         TenantRecord tenant = state.tenant(gone.id());
         if (tenant != null) {
@@ -119,6 +124,12 @@ public final class MetadataUse {
     TableRecord table = state.table(key.table());
     if (table != null) {
       add(byTenant, TenantNames.tenantOf(table.name()), growth);
+    }
+    TenantRecord owner = Tenant.isServerScope(key.table())
+        ? state.tenant(Tenant.ofServerScope(key.table()))
+        : null;
+    if (owner != null) {
+      add(byTenant, owner.name(), growth);
     }
   }
 

@@ -3,7 +3,9 @@ package io.pika.manager.state;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.EvictionPolicy;
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.Tenant;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.access.TokenRecord;
 import io.pika.manager.state.cluster.ClusterRecord;
@@ -133,5 +135,24 @@ public interface StateView {
   /** The version that topology changes of the next transaction have. */
   default long nextVersion() {
     return counters().topologyVersion() + 1;
+  }
+
+  /** The topology version of the last change to the attachments of a table or of a tenant's shared databases; 0 if there was none. */
+  default long attachedVersion(int holder, AttachmentKind kind) {
+    if (Tenant.isServerScope(holder)) {
+      TenantRecord tenant = tenant(Tenant.ofServerScope(holder));
+      return tenant == null ? 0 : tenant.attached().getOrDefault(kind, 0L);
+    }
+    TableRecord table = table(holder);
+    return table == null ? 0 : table.attachedVersion(kind);
+  }
+
+  /** The table's own policy, or else that of its tenant's shared databases. */
+  default EvictionPolicy evictionPolicy(TableRecord table) {
+    Attachment own = attachment(
+        new AttachmentKey(table.id(), AttachmentKind.SETTING, EvictionPolicy.SETTING));
+    return EvictionPolicy.stored(own == null
+        ? attachment(new AttachmentKey(table.holder(), AttachmentKind.SETTING, EvictionPolicy.SETTING))
+        : own);
   }
 }

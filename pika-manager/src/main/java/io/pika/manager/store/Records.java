@@ -198,6 +198,9 @@ final class Records {
     if (table.retentionMs() != Serverless.DEFAULT_RETENTION_MS) {
       json.put("retention", table.retentionMs());
     }
+    if (activation.nextExpiryMs() != 0) {
+      json.put("nextExpiry", activation.nextExpiryMs());
+    }
     if (table.historyFromMs() != 0) {
       json.put("historyFrom", table.historyFromMs());
     }
@@ -219,8 +222,15 @@ final class Records {
     }
     Lineage lineage = details.lineage();
     if (lineage != null) {
-      json.putObject("lineage").put("kind", lineage.kind().name()).put("name", lineage.sourceName())
+      ObjectNode origin = json.putObject("lineage").put("kind", lineage.kind().name())
+          .put("name", lineage.sourceName())
           .put("id", lineage.sourceId()).put("location", lineage.location()).put("at", lineage.atMs());
+      if (lineage.expiresAtMs() != 0) {
+        origin.put("expires", lineage.expiresAtMs());
+      }
+      if (lineage.replaced()) {
+        origin.put("replaced", true);
+      }
     }
   }
 
@@ -238,7 +248,8 @@ final class Records {
 
   private static Lineage lineage(JsonNode json) {
     return new Lineage(Lineage.Kind.valueOf(text(json, "kind")), text(json, "name"), json.path("id").asInt(),
-        text(json, "location"), json.path("at").asLong());
+        text(json, "location"), json.path("at").asLong(), json.path("expires").asLong(),
+        json.path("replaced").asBoolean());
   }
 
   private static Serverless serverless(JsonNode json) {
@@ -247,7 +258,7 @@ final class Records {
             text(json, "prefix")),
         json.path("suspendAfter").asLong(),
         new Activation(Phase.valueOf(text(json, "phase")), text(json, "error"), json.path("keys").asLong(),
-            Bytes.of(Base64.getDecoder().decode(text(json, "waits")))),
+            Bytes.of(Base64.getDecoder().decode(text(json, "waits"))), json.path("nextExpiry").asLong()),
         json.path("retention").asLong(Serverless.DEFAULT_RETENTION_MS), LayoutRecords.layout(json),
         LayoutRecords.scaling(json), json.path("historyFrom").asLong());
   }

@@ -1,6 +1,7 @@
 package io.pika.manager.store;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Tenancy;
 import io.pika.core.model.Tenant;
@@ -17,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * <pre>
  * {"id":3,"n":"acme","p":"pbkdf2...","at":1767225600000,"seq":[first table, next database, next job, backup jobs],
- *  "deleting":false,"cursor":0,"allow":["10.0.0.0/8"],"limits":{"tables":100},"compute":"AUTO"}
+ *  "deleting":false,"cursor":0,"allow":["10.0.0.0/8"],"limits":{"tables":100},"compute":"AUTO","shared":true,"attached":{"user":12}}
  * </pre>
  */
 final class TenantRecords {
@@ -33,6 +34,11 @@ final class TenantRecords {
     tenant.tenant().allowList().forEach(network -> json.withArrayProperty("allow").add(network.toString()));
     putLimits(json, tenant.limits());
     DeploymentRecords.put(json, tenant.compute());
+    if (tenant.tenant().sharedDatabases()) {
+      json.put("shared", true);
+    }
+    tenant.attached()
+        .forEach((kind, version) -> json.withObjectProperty("attached").put(kind.word(), version));
     return Records.bytes(json);
   }
 
@@ -40,23 +46,36 @@ final class TenantRecords {
     JsonNode json = Records.read(value);
     Tenant tenant = new Tenant(json.path("id").asInt(), json.path("n").asString(), json.path("p").asString(),
         limits(json),
-        json.path("allow").valueStream().map(network -> Cidr.parse(network.asString())).toList());
+        json.path("allow").valueStream().map(network -> Cidr.parse(network.asString())).toList(),
+        json.path("shared").asBoolean());
     JsonNode sequences = json.path("seq");
     return new TenantRecord(tenant, json.path("at").asLong(), json.path("deleting").asBoolean(),
         new TenantRecord.Sequences(sequences.get(0).asInt(), sequences.get(1).asInt(),
             sequences.get(2).asLong(), sequences.get(3).asLong()),
-        json.path("cursor").asInt(), DeploymentRecords.compute(json));
+        json.path("cursor").asInt(), DeploymentRecords.compute(json), json.path("attached").propertyStream()
+            .collect(Collectors.toMap(each -> AttachmentKind.of(each.getKey()).orElseThrow(),
+                each -> each.getValue().asLong())));
   }
 
   static void putTenancy(ObjectNode details, Tenancy tenancy) {
     if (!tenancy.equals(Tenancy.DEFAULT)) {
       putLimits(details.put("tenant", tenancy.tenant()).put("db", tenancy.database()), tenancy.limits());
     }
+    if (tenancy.scope() != 0) {
+      details.put("scope", tenancy.scope());
+    }
+    if (tenancy.held()) {
+      details.put("held", true);
+    }
+    if (tenancy.evictAtBytes() != 0) {
+      details.put("evictAt", tenancy.evictAtBytes());
+    }
   }
 
   static Tenancy tenancy(JsonNode details) {
     return details.has("tenant")
-        ? new Tenancy(details.path("tenant").asInt(), details.path("db").asInt(), limits(details))
+        ? new Tenancy(details.path("tenant").asInt(), details.path("db").asInt(), limits(details),
+            details.path("scope").asInt(), details.path("held").asBoolean(), details.path("evictAt").asLong())
         : Tenancy.DEFAULT;
   }
 

@@ -3,6 +3,7 @@ package io.pika.manager.task;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.pika.core.model.Acks;
+import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.ComputeSize;
 import io.pika.core.model.CrossSlot;
@@ -20,16 +21,19 @@ import io.pika.manager.control.Term;
 import io.pika.manager.control.TopologyFeed;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.rules.SharedDatabases;
+import io.pika.manager.state.table.AttachmentKey;
 import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Converts between tables and the descriptors that are stored with their data. */
 public final class Descriptors {
-  static final List<AttachmentKind> KINDS = List.of(AttachmentKind.USER, AttachmentKind.LIBRARY,
-      AttachmentKind.SETTING);
+  static final List<AttachmentKind> KINDS = SharedDatabases.KINDS;
   private static final int FORMAT_VERSION = 1;
   private static final long DEFAULT_SUSPEND_AFTER_MS = Duration.ofMinutes(5).toMillis();
 
@@ -73,13 +77,17 @@ public final class Descriptors {
       ComputeClass compute = snapshot.tenant().compute().setting();
       descriptor.setTenantCompute(compute == ComputeClass.DEDICATED ? "" : compute.word());
     }
+    // A shared database's own attachment takes the place of its server's.
+    Map<AttachmentKey, Attachment> effective = new TreeMap<>();
     snapshot.attachments().forEach((key, attachment) -> {
-      if (KINDS.contains(key.kind())) {
-        descriptor.addAttachmentsBuilder()
-            .setKind(key.kind().word()).setName(key.name())
-            .setContent(ByteString.copyFrom(attachment.content().array()));
+      if (KINDS.contains(key.kind())
+          && (key.table() == table.holder() || SharedDatabases.staysWithTable(key.kind(), key.name()))) {
+        effective.put(new AttachmentKey(table.id(), key.kind(), key.name()), attachment);
       }
     });
+    effective.forEach(
+        (key, attachment) -> descriptor.addAttachmentsBuilder().setKind(key.kind().word()).setName(key.name())
+            .setContent(ByteString.copyFrom(attachment.content().array())));
     return descriptor.build();
   }
 

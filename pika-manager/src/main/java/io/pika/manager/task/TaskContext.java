@@ -2,38 +2,32 @@ package io.pika.manager.task;
 
 import io.grpc.Channel;
 import io.pika.core.bytes.Bytes;
-import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.TableState;
-import io.pika.core.rpc.DescribedAttachment;
 import io.pika.core.rpc.TableDescriptor;
 import io.pika.manager.control.Term;
+import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.TaskState;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.AttachmentChanges;
-import io.pika.manager.state.table.AttachmentKey;
+import io.pika.manager.state.rules.SharedDatabases;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A task's access to its job and to the cluster. Thread-safe. */
 public final class TaskContext {
   private static final long DECISION_TIMEOUT_SECONDS = 10;
   private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-  /** Keeps a transaction within etcd's request limit. */
-  private static final int MAX_EDIT_BYTES = 512 << 10;
 
   private final Term term;
   private final NodeChannels channels;
@@ -108,25 +102,28 @@ public final class TaskContext {
     }
   }
 
-  /** Gives the job's table exactly the users, functions and CONFIG SET values of a descriptor. */
+  /**
+   * Gives the job's table exactly the users, functions and CONFIG SET values of a descriptor. Shared databases keep what they have: they get
+   * a kind only if they have none of it, and in a recovery whatever is missing.
+   */
   public void restoreAttachments(TableDescriptor descriptor) throws InterruptedException {
+    AttachmentCopies copies = new AttachmentCopies(term.state(), this::decide);
+    TableRecord table = table();
     for (AttachmentKind kind : Descriptors.KINDS) {
-      List<AttachmentEdit> edits = edits(kind, Descriptors.attachments(descriptor, kind));
-      int batch = Math.min(AttachmentEdit.MAX_EDITS, MAX_EDIT_BYTES / kind.maxBytes());
-      for (int from = 0; from < edits.size(); from += batch) {
-        decide(new Request.ChangeAttachments(job.subject(), kind, table().attachedVersion(kind),
-            edits.subList(from, Math.min(edits.size(), from + batch))));
+      Map<String, Bytes> own = new TreeMap<>();
+      Descriptors.attachments(descriptor, kind)
+          .forEach(each -> own.put(each.getName(), Bytes.of(each.getContent().toByteArray())));
+      if (table.holder() != table.id()) {
+        Map<String, Bytes> ofServer = SharedDatabases.contents(term.state(), table.holder(), kind);
+        if (ofServer.isEmpty() || job.kind() == JobKind.RECOVER_TABLE) {
+          own.entrySet().stream().filter(each -> !SharedDatabases.staysWithTable(kind, each.getKey()))
+              .forEach(each -> ofServer.putIfAbsent(each.getKey(), each.getValue()));
+          copies.set(table.holder(), kind, ofServer);
+        }
+        own.keySet().removeIf(name -> !SharedDatabases.staysWithTable(kind, name));
       }
+      copies.set(table.id(), kind, own);
     }
-  }
-
-  /** An earlier attempt may have copied attachments that the source has deleted since. */
-  private List<AttachmentEdit> edits(AttachmentKind kind, List<DescribedAttachment> wanted) {
-    Set<String> names = wanted.stream().map(DescribedAttachment::getName).collect(Collectors.toSet());
-    Stream<AttachmentEdit> removals = term.state().attachments(job.subject(), kind).keySet().stream()
-        .map(AttachmentKey::name).filter(name -> !names.contains(name)).map(AttachmentEdit::remove);
-    return Stream.concat(removals, wanted.stream()
-        .map(each -> AttachmentEdit.put(each.getName(), Bytes.of(each.getContent().toByteArray())))).toList();
   }
 
   /** Waits until a request is durable. A refusal fails the task, unless it is temporary. */

@@ -34,6 +34,7 @@ final class Accounting {
   private static final long ROLLUP_NANOS_PER_TICK = 200_000_000;
 
   final Ledger ledger;
+  final StorageQuotas quotas;
   private final Metering.Sources sources;
   private final ClusterState state;
   private final Metering.Options options;
@@ -56,6 +57,7 @@ final class Accounting {
     this.options = options;
     this.alerts = alerts;
     this.ledger = new Ledger(sources.store(), sources.leads());
+    this.quotas = new StorageQuotas(state, id -> ledger.size(id).getBytes(), sources.nowMs());
     this.tickedMs = nowMs();
     this.flushedMs = tickedMs;
     this.rollup = new Rollup(ledger, state, options.maxBytes(), tickedMs);
@@ -138,8 +140,9 @@ final class Accounting {
     TableRecord table = state.table(id);
     if (table == null) {
       alerts.removeTable(id);
+      quotas.forget(id);
     } else {
-      alerts.check(table, ledger.size(id).getBytes());
+      alerts.check(table, quotas.counted(table));
     }
   }
 
@@ -149,7 +152,8 @@ final class Accounting {
       alerts.removeTenant(id);
       ledger.removeTenant(id);
     } else {
-      alerts.check(tenant, budget(tenant));
+      Budget budget = budget(tenant);
+      alerts.check(tenant, budget, quotas.counted(tenant, budget.storedBytes()));
     }
   }
 
@@ -162,6 +166,7 @@ final class Accounting {
         || Periods.hour(nowMs) != Periods.hour(flushedMs)) {
       flush(nowMs);
     }
+    quotas.overBudget().forEach(this::checkTable);
     if (!sweep.hasNext()) {
       sweep = ledger.tenants().iterator();
     }

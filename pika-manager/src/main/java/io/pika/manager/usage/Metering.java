@@ -3,7 +3,9 @@ package io.pika.manager.usage;
 import io.pika.core.meta.Compare;
 import io.pika.core.meta.MetadataException;
 import io.pika.core.meta.MetadataStore;
+import io.pika.core.model.EvictionPolicy;
 import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.Tenant;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.QuotaReply;
 import io.pika.core.rpc.QuotaReport;
@@ -16,6 +18,7 @@ import io.pika.manager.state.table.TableRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -131,6 +134,12 @@ public final class Metering implements AutoCloseable {
   public void changed(Change change) {
     if (change instanceof Change.TablePut put) {
       changedTables.add(put.table().id());
+    } else if (change instanceof Change.AttachmentPut put
+        && put.key().name().equals(EvictionPolicy.SETTING)) {
+      policyChanged(put.key().table());
+    } else if (change instanceof Change.AttachmentGone gone
+        && gone.key().name().equals(EvictionPolicy.SETTING)) {
+      policyChanged(gone.key().table());
     } else if (change instanceof Change.TableGone gone) {
       changedTables.add(gone.id());
     } else if (change instanceof Change.TenantPut put) {
@@ -138,6 +147,33 @@ public final class Metering implements AutoCloseable {
     } else if (change instanceof Change.TenantGone gone) {
       changedTenants.add(gone.id());
     }
+  }
+
+  private void policyChanged(int holder) {
+    TableRecord table = sources.state.table(holder);
+    int tenant = table == null ? Tenant.ofServerScope(holder) : table.tenant();
+    if (tenant > Tenant.DEFAULT_ID) {
+      sources.state.tablesOf(tenant).forEach(each -> changedTables.add(each.id()));
+      changedTenants.add(tenant);
+    }
+  }
+
+  /** The last measured size of a table; 0 while usage is being loaded. */
+  public long storedBytes(int table) {
+    Accounting current = accounting;
+    return current == null ? 0 : current.ledger.size(table).getBytes();
+  }
+
+  /** See {@link StorageQuotas#overBudget}. */
+  public Set<Integer> tablesToEvict() {
+    Accounting current = accounting;
+    return current == null ? Set.of() : current.quotas.overBudget();
+  }
+
+  /** See {@link StorageQuotas#takeShares}. */
+  public Map<Integer, Long> takeEvictionShares() {
+    Accounting current = accounting;
+    return current == null ? Map.of() : current.quotas.takeShares();
   }
 
   public void heard(HeartbeatRequest heartbeat) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class QuotaAlerts {
   /** Of each kind, in the list for operators. */
   private static final int MAX_LISTED = 100;
-  private static final String STORAGE_HINT = "writes that add data are refused; delete data or raise the quota";
+  private static final String STORAGE_HINT = "writes that add data are refused; delete data, raise the quota or set an eviction policy";
 
   private final long baselineRate;
   /** By tenant or table id. */
@@ -31,7 +31,7 @@ public final class QuotaAlerts {
     this.baselineRate = baselineRate;
   }
 
-  synchronized void check(TenantRecord tenant, Budget budget) {
+  synchronized void check(TenantRecord tenant, Budget budget, long storedBytes) {
     String limit = budget.allowancePercent() >= budget.spendPercent()
         ? "monthly allowance"
         : "monthly spend limit";
@@ -49,7 +49,7 @@ public final class QuotaAlerts {
                 "it is limited to " + baselineRate
                     + " request units per second until the month ends or the limit is raised")
             : null);
-    set(fullTenants, tenant.id(), exceeds(budget.storedBytes(), tenant.limits().storedBytes())
+    set(fullTenants, tenant.id(), exceeds(storedBytes, tenant.limits().storedBytes())
         ? alert(Alert.Code.STORAGE_QUOTA_EXCEEDED, tenant, "is over its storage quota", STORAGE_HINT)
         : null);
   }
@@ -92,6 +92,11 @@ public final class QuotaAlerts {
     if (alert == null ? alerts.remove(id) != null : alerts.put(id, alert) == null) {
       restrictions = null;
     }
+  }
+
+  /** Whether the table or its tenant is over a storage quota. */
+  public synchronized boolean isFull(TableRecord table) {
+    return fullTables.containsKey(table.id()) || fullTenants.containsKey(table.tenant());
   }
 
   public synchronized Restrictions restrictions() {

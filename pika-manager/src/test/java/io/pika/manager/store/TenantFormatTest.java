@@ -8,6 +8,7 @@ import io.pika.core.meta.Compare;
 import io.pika.core.meta.EmbeddedMetadataStore;
 import io.pika.core.meta.MetadataStore;
 import io.pika.core.meta.Write;
+import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Tenancy;
 import io.pika.core.model.Tenant;
@@ -21,6 +22,7 @@ import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.state.table.ComputePolicy;
+import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.task.Descriptors;
 import io.pika.manager.transfer.MetadataTransfer;
@@ -95,6 +97,23 @@ final class TenantFormatTest {
           new Change.TablePut(table),
           new Change.TenantPut(tenant)).map(Layout::write)).isSubsetOf(fixture);
     }
+  }
+
+  @Test
+  void sharedDatabasesAndReplacedStatesAreReadAndWrittenUnchanged() throws Exception {
+    List<Write.Put> fixture = entries("shared-databases.txt");
+    TableRecord table = Records.table(fixture.getFirst().value());
+    TenantRecord tenant = TenantRecords.tenant(fixture.getLast().value());
+
+    assertThat(table.table().tenancy())
+        .isEqualTo(new Tenancy(3, 3, Limits.NONE, Tenant.serverScope(3), true, 500));
+    assertThat(table.details().lineage())
+        .isEqualTo(new Lineage(Lineage.Kind.BRANCH, "acme/db4", 6, "s/", 8, 99, true));
+    assertThat(table.asServerless().activation().nextExpiryMs()).isEqualTo(77);
+    assertThat(tenant.tenant().sharedDatabases()).isTrue();
+    assertThat(tenant.attached()).containsEntry(AttachmentKind.USER, 12L);
+    assertThat(Stream.<Change>of(new Change.TablePut(table), new Change.TenantPut(tenant)).map(Layout::write)
+        .toList()).isEqualTo(fixture);
   }
 
   private static List<Write.Put> entries(String fixture) throws IOException {

@@ -33,6 +33,7 @@ import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableDetails;
 import io.pika.manager.state.table.TableRecord;
@@ -237,6 +238,27 @@ class AccountingTest {
     assertThat(alerts.restrictions().getFullTenantsList()).containsExactly(1);
     resize(400);
     assertThat(alerts.restrictions().getFullTenantsList()).isEmpty();
+  }
+
+  @Test
+  void replacedStatesCountOnlyBeyondAQuotaOfTheirOwn() {
+    limit("storedBytes", 1000);
+    putTable(8, "acme/shop-before", Serverless.Phase.SUSPENDED);
+    TableRecord replaced = requireNonNull(state.table(8));
+    state.evolve(new Change.TablePut(replaced.with(
+        replaced.details().with(new Lineage(Lineage.Kind.BRANCH, "acme/shop", 7, "", nowMs, 0, true)))));
+
+    accounting.record(batch().putStoredBytes(7, 900).putStoredBytes(8, 900).build());
+    assertThat(alerts.restrictions().getFullTenantsList()).isEmpty();
+    accounting.record(batch().putStoredBytes(8, 1200).build());
+    assertThat(alerts.restrictions().getFullTenantsList()).containsExactly(1);
+  }
+
+  @Test
+  void cachesDivideTheRoomFairly() {
+    assertThat(StorageQuotas.fairShare(900, new long[]{})).isEqualTo(900);
+    assertThat(StorageQuotas.fairShare(900, new long[]{100, 800})).isEqualTo(400);
+    assertThat(StorageQuotas.fairShare(900, new long[]{500, 800})).isEqualTo(300);
   }
 
   @Test

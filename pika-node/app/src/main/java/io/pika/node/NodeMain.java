@@ -232,14 +232,15 @@ public final class NodeMain implements AutoCloseable {
         new ServerParts(self, settings, topology, served, engine,
             node.transport, peers, timer, clock, System::nanoTime, random, control.attachments(),
             control.activation()::wake, settings.get(NodeSettings.WAKE_TIMEOUT),
-            control.activation()::createDatabase, control.barrier()));
+            control.activation(), control.barrier()));
     PeerService peerService = server.peerService(control.backing());
     PeerServer peerServer = closing(
         new PeerServer(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random,
             node.roles.throttled(peerService, server, topology, engine, control, timer),
             raftNetwork.acceptor(data == null ? RefusedStream::new : data.replication)));
     peerServer.serveCompute(
-        new ComputePeers(peerService, new Relay(topology, peers), topology, timer, node.roles.refusals()));
+        new ComputePeers(peerService, new Relay(topology, peers), server.crossTableRelay(), topology, timer,
+            node.roles.refusals()));
     // Closed after the server, so that its last report has every command.
     node.roles.usageReporter(server, control).map(this::closing).ifPresent(UsageReporter::start);
     closing(server);

@@ -78,6 +78,8 @@ public final class Activator {
   private static final class Activation {
     final int table;
     final long startedMs;
+    /** When the table gets another number, its requests go elsewhere, and must not wake it. */
+    final int database;
     final Set<Hold> holds = new LinkedHashSet<>();
     boolean calling;
     /** The manager is to be called as soon as no call is in flight. */
@@ -85,8 +87,9 @@ public final class Activator {
     /** Why the last call assigned no compute node; empty if it did. */
     String cause = NO_MANAGER;
 
-    Activation(int table, long startedMs) {
+    Activation(int table, int database, long startedMs) {
       this.table = table;
+      this.database = database;
       this.startedMs = startedMs;
     }
   }
@@ -104,7 +107,7 @@ public final class Activator {
   /** Whether the table is serverless and takes no requests now. A hot path. */
   public static boolean isInactive(Table table) {
     Serverless serverless = table.serverless();
-    return serverless != null && serverless.phase() != Phase.ACTIVE;
+    return serverless != null && (serverless.phase() != Phase.ACTIVE || table.tenancy().held());
   }
 
   public long timeoutMs() {
@@ -157,7 +160,8 @@ public final class Activator {
     String cause = activation == null || activation.cause.isEmpty()
         ? obstacle(state(table))
         : activation.cause;
-    return cannotWake(table, cause + " (waited " + timeoutMs() + " ms, wake-timeout)");
+    return cannotWake(table, (table.tenancy().held() ? "it is being restored or swapped" : cause)
+        + " (waited " + timeoutMs() + " ms, wake-timeout)");
   }
 
   private static String obstacle(Serverless.Activation state) {
@@ -170,7 +174,8 @@ public final class Activator {
   }
 
   private Activation begin(int table) {
-    Activation activation = new Activation(table, timer.nowMs());
+    Table known = topology.table(table);
+    Activation activation = new Activation(table, known == null ? table : known.database(), timer.nowMs());
     timer.after(TICK_MS, () -> tick(activation));
     return activation;
   }
@@ -207,8 +212,11 @@ public final class Activator {
 
   private void advance(Activation activation) {
     Table table = tableToWake(activation.table);
-    if (table == null) {
+    if (table == null || table.database() != activation.database) {
       end(activation).forEach(hold -> hold.callback.resume(null));
+      return;
+    }
+    if (table.tenancy().held()) {
       return;
     }
     if (beginCall(activation)) {

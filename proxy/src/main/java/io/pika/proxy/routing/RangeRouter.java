@@ -50,15 +50,16 @@ final class RangeRouter {
   }
 
   /** One client's command, with what it takes to ask again. */
-  record Call(int table, byte[][] command, int protocol, long deadlineMs, @Nullable RequestId id) {
+  record Call(int table, int database, byte[][] command, int protocol, long deadlineMs,
+      @Nullable RequestId id) {
     /** The same client's, in other words. */
     Call with(byte[]... other) {
-      return new Call(table, other, protocol, deadlineMs, id);
+      return new Call(table, database, other, protocol, deadlineMs, id);
     }
 
     /** The same, with more time. */
     Call longer(long ms) {
-      return new Call(table, command, protocol, deadlineMs + ms, id);
+      return new Call(table, database, command, protocol, deadlineMs + ms, id);
     }
 
     boolean is(Command name) {
@@ -81,14 +82,14 @@ final class RangeRouter {
   Call call(Table table, Request request, int protocol) {
     long deadlineMs = timer.nowMs() + options.broadcastTimeout().toMillis()
         + (table.isServerless() ? activator.timeoutMs() : 0);
-    return new Call(table.id(), request.args(), protocol, deadlineMs, null);
+    return new Call(table.id(), table.database(), request.args(), protocol, deadlineMs, null);
   }
 
   /** Gives the flush of a serverless table an id, which the caller closes. Other calls stay as they are. */
   Call identified(Call call) {
     Table table = table(call);
     return table != null && table.isServerless() && (call.is(Command.FLUSHDB) || call.is(Command.FLUSHALL))
-        ? new Call(call.table(), call.command(), call.protocol(), call.deadlineMs(),
+        ? new Call(call.table(), call.database(), call.command(), call.protocol(), call.deadlineMs(),
             ids.open(call.table(), 0))
         : call;
   }
@@ -123,7 +124,7 @@ final class RangeRouter {
 
   /** Why nothing is asked any more; null: go on. */
   Reply.@Nullable Err end(Call call) {
-    Reply.Err error = RouteErrors.ofTable(topology.table(call.table()));
+    Reply.Err error = RouteErrors.ofTable(table(call), call.database(), call.id());
     if (error == null && timer.hasExpired(call.deadlineMs())) {
       stats.notServed().increment();
       return RouteErrors.notServed(table(call), activator);
@@ -145,6 +146,10 @@ final class RangeRouter {
   /** Asks the leader of one range, once. */
   void ask(Call call, SlotRange range, Answers answers) {
     Table table = topology.table(call.table());
+    if (RouteErrors.SWITCHED.equals(RouteErrors.ofTable(table, call.database(), call.id()))) {
+      answers.answered(range.from(), range.to(), RouteErrors.SWITCHED);
+      return;
+    }
     if (table != null && Activator.isInactive(table)) {
       activator.hold(table.id(), failure -> {
         if (failure == null) {

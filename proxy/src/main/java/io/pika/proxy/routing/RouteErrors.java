@@ -15,6 +15,9 @@ public final class RouteErrors {
   static final Reply.Err OVERFLOW = Reply.error("TRYAGAIN too many requests are waiting for this slot");
   static final Reply.Err OVERLOADED = Reply.error("TRYAGAIN the slot's leader is overloaded");
   public static final Reply.Err DROPPED = Reply.error("ERR this table was dropped; select another one");
+  /** The request has not run, and the number that it was sent to means another table now. Its connection routes it again. */
+  public static final Reply.Err SWITCHED = Reply
+      .error("TRYAGAIN this database was restored or swapped while the command waited");
   static final Reply.Err BLOCKED = Reply.error("ERR this table is blocked by its operator");
 
   private static final String UNKNOWN = "; the outcome of this write is unknown";
@@ -35,6 +38,15 @@ public final class RouteErrors {
       return DROPPED;
     }
     return table.blocked() ? BLOCKED : null;
+  }
+
+  /**
+   * Like {@link #ofTable(Table)}, for a request to the table that had this number. A replay stays with its table, where it may have run.
+   */
+  static Reply.@Nullable Err ofTable(@Nullable Table table, int database, @Nullable RequestId id) {
+    return table != null && table.database() != database && (id == null || !id.isReplay())
+        ? SWITCHED
+        : ofTable(table);
   }
 
   /** The reply to a request that no leader took before its deadline. */

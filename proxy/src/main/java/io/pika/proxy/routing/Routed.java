@@ -23,6 +23,8 @@ final class Routed implements ReplySink, Upstream.Callback, Refusable {
   final boolean reads;
   /** The table's partition version when this slot was found to be the request's; 0: nobody knows. */
   int partitionVersion;
+  /** The number that the table had when the request was routed; see {@link RouteErrors#SWITCHED}. */
+  int database;
   /** Its place among the requests of the slot. */
   long sequence;
   /** See {@link LocalBatch#client}. */

@@ -66,6 +66,7 @@ final class SlotCaller {
     private static final int RESP2 = 2;
 
     private final int table;
+    private final int database;
     /** As many as it will have if they are doubled while the command runs. */
     private final int soonSlots;
     private final long endMs;
@@ -75,6 +76,7 @@ final class SlotCaller {
 
     private Calls(Table table, long endMs) {
       this.table = table.id();
+      this.database = table.database();
       this.soonSlots = 2 * Integer.highestOneBit(2 * table.slots() - 1);
       this.endMs = endMs;
       this.serverless = table.isServerless();
@@ -119,7 +121,7 @@ final class SlotCaller {
       long backOffMs = options.firstBackOff().toMillis();
       while (true) {
         Table known = topology.table(table);
-        Reply.Err gone = RouteErrors.ofTable(known);
+        Reply.Err gone = RouteErrors.ofTable(known, database, id);
         if (gone != null || known == null) {
           return gone == null ? RouteErrors.DROPPED : gone;
         }

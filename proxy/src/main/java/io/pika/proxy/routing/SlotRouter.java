@@ -112,6 +112,7 @@ final class SlotRouter {
     Routed routed = new Routed(this, table.id(), slot, request, protocol, sink,
         before == null ? deadlineMs(table, nowMs) : before.deadlineMs, table.partitionVersion());
     routed.client = table.isServerless() ? client : 0;
+    routed.database = before == null ? table.database() : before.database;
     enter(table, routed, before, nowMs);
   }
 
@@ -122,6 +123,7 @@ final class SlotRouter {
         deadlineMs, table.partitionVersion());
     routed.client = 1 + Math.floorMod(id.tag().sequence(), PeerRequest.MAX_CLIENT);
     routed.id = id;
+    routed.database = table.database();
     enter(table, routed, null, timer.nowMs());
   }
 
@@ -164,8 +166,10 @@ final class SlotRouter {
 
   /** A request that a local batch took and found the slot not led here. */
   void refusedHere(int table, int slot, Request request, int protocol, ReplySink sink) {
-    Routed routed = new Routed(this, table, slot, request, protocol, sink,
-        deadlineMs(topology.table(table), timer.nowMs()), 0);
+    Table known = topology.table(table);
+    Routed routed = new Routed(this, table, slot, request, protocol, sink, deadlineMs(known, timer.nowMs()),
+        0);
+    routed.database = known == null ? table : known.database();
     stats.retried().increment();
     List<Runnable> after = new ArrayList<>(1);
     Lanes.Stripe stripe = lanes.of(table, slot);
@@ -280,8 +284,11 @@ final class SlotRouter {
 
   /** What the caller has to {@link #leave} with; null: nothing. */
   private @Nullable Routed advanceUntilOneLeaves(Lanes.Stripe stripe, Lane lane, List<Runnable> after) {
-    while (!lane.executing && dropDead(lane, after)) {
+    while (!lane.executing) {
       Table table = topology.table(lane.table);
+      if (!dropDead(lane, table, after)) {
+        break;
+      }
       if (table != null && Activator.isInactive(table)) {
         hold(stripe, lane);
         break;
@@ -425,12 +432,12 @@ final class SlotRouter {
   }
 
   /** False if nobody waits any more. */
-  private boolean dropDead(Lane lane, List<Runnable> after) {
+  private boolean dropDead(Lane lane, @Nullable Table table, List<Runnable> after) {
     for (Routed head = lane.waiting.peek(); head != null; head = lane.waiting.peek()) {
-      Reply.Err error = RouteErrors.ofTable(topology.table(lane.table));
+      Reply.Err error = RouteErrors.ofTable(table, head.database, head.id);
       if (error == null && timer.hasExpired(head.deadlineMs)) {
         stats.notServed().increment();
-        error = RouteErrors.notServed(topology.table(lane.table), activator);
+        error = RouteErrors.notServed(table, activator);
       }
       if (error == null) {
         return true;
@@ -513,7 +520,7 @@ final class SlotRouter {
     synchronized (stripe) {
       Table table = topology.table(lane.table);
       SlotRange range = range(table, lane.slot);
-      boolean goesOn = dropDead(lane, after) && range != null && range.leader() == self
+      boolean goesOn = dropDead(lane, table, after) && range != null && range.leader() == self
           && timer.nowMs() >= lane.retryAtMs;
       if (table != null && range != null && goesOn && firstBelongsHere(lane, table)) {
         lane.aim(range);

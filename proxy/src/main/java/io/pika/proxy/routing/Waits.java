@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -181,6 +182,7 @@ public final class Waits {
   public final class Wait implements Handle {
     private final Mode mode;
     private final int table;
+    private final int database;
     private final List<byte[]> keys;
     private final int protocol;
     private final ReplySink sink;
@@ -189,6 +191,7 @@ public final class Waits {
     private final boolean reads;
     private final boolean serverless;
     private final Runnable onTableChange = this::again;
+    private final CompletableFuture<Boolean> queued = new CompletableFuture<>();
     /** As the client sent it, or as it was resolved. */
     private volatile byte[] request;
     private volatile boolean resolved;
@@ -214,6 +217,7 @@ public final class Waits {
     private Wait(Table table, Request request, int protocol, Mode mode, ReplySink sink) {
       this.mode = mode;
       this.table = table.id();
+      this.database = table.database();
       this.serverless = table.isServerless();
       this.keys = Router.keys(request, sink);
       this.protocol = protocol;
@@ -229,6 +233,15 @@ public final class Waits {
       return parse(Unpooled.wrappedBuffer(request));
     }
 
+    /** Completes when the request is on its way into a leader's queue, so that later commands cannot overtake it. */
+    public CompletableFuture<Boolean> queued() {
+      return queued;
+    }
+
+    private synchronized Reply.@Nullable Err obstacle(@Nullable Table known) {
+      return RouteErrors.ofTable(known, database, id);
+    }
+
     private PeerOperation nextOperation() {
       boolean parks = resolved;
       var park = new PeerOperation.Park(Bytes.of(ticket), Bytes.of(request), mode != Mode.SERVE);
@@ -241,7 +254,7 @@ public final class Waits {
 
     private void start() {
       Table known = topology.table(table);
-      Reply.Err gone = RouteErrors.ofTable(known);
+      Reply.Err gone = obstacle(known);
       if (gone != null || known == null) {
         finish(gone == null ? RouteErrors.DROPPED : gone);
         return;
@@ -283,8 +296,11 @@ public final class Waits {
         upstream.send(range.leader(), peerRequest(there, what, timeoutMs, tag),
             outcome -> done(what, outcome));
       }
-      if (isCancelled() && what instanceof PeerOperation.Park) {
-        unpark(there);
+      if (what instanceof PeerOperation.Park) {
+        queued.complete(true);
+        if (isCancelled()) {
+          unpark(there);
+        }
       }
     }
 

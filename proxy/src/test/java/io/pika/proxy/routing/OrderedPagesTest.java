@@ -13,7 +13,7 @@ final class OrderedPagesTest {
   private static OrderedPages pages(String... command) {
     byte[][] words = Arrays.stream(command).map(word -> word.getBytes(StandardCharsets.UTF_8))
         .toArray(byte[][]::new);
-    return new OrderedPages(new RangeRouter.Call(0, words, 2, 0, null));
+    return new OrderedPages(new RangeRouter.Call(0, 0, words, 2, 0, null));
   }
 
   /** A leader's page: where it may have left out keys, "" for nowhere, and its keys; those with a "-" do not match. */

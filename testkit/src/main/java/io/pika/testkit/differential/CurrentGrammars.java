@@ -89,7 +89,8 @@ public final class CurrentGrammars {
     Piece group = oneOf("g", "h");
     Piece consumer = oneOf("c", "d", "e");
     Piece id = oneOf("0", "1-0", "1-1", "1-2", "1-3", "1-4", "1-5", "1-7");
-    Piece position = all(oneOf(id, text("$")), maybe(30, all(word("ENTRIESREAD"), oneOf("-1", "0", "2", "5"))));
+    Piece position = all(oneOf(id, text("$")),
+        maybe(30, all(word("ENTRIESREAD"), oneOf("-1", "0", "2", "5"))));
     Piece idle = oneOf("0", "0", "1000000");
     Piece count = maybe(60, all(word("COUNT"), oneOf("1", "2")));
     return new Grammar(List.of(
@@ -97,7 +98,8 @@ public final class CurrentGrammars {
         rule("XTRIM", 2, key, word("MAXLEN"), oneOf("0", "2", "4")), rule("XSETID", 2, key, id),
         rule("XGROUP", 4, oneOf(word("CREATE"), word("SETID")), key, group, position),
         rule("XGROUP", 3, oneOf(word("CREATECONSUMER"), word("DELCONSUMER")), key, group, consumer),
-        rule("XREADGROUP", 10, word("GROUP"), group, consumer, count, maybe(25, word("NOACK")), word("STREAMS"),
+        rule("XREADGROUP", 10, word("GROUP"), group, consumer, count, maybe(25, word("NOACK")),
+            word("STREAMS"),
             key, oneOf(">", ">", ">", "0")),
         rule("XCLAIM", 3, key, group, consumer, idle, id, options(word("FORCE"), word("JUSTID"))),
         rule("XAUTOCLAIM", 2, key, group, consumer, idle, id, count), rule("XACK", 2, key, group, id),

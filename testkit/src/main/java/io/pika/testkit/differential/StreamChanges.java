@@ -25,7 +25,8 @@ final class StreamChanges {
       case "XINFO" -> isHelp || StreamTimes.areNear(call, bytes(unchanged(old)), bytes(unchanged(now)));
       case "XGROUP" -> isHelp || (wasRead && call.upper(1).equals("CREATECONSUMER") && old.equals(":1\r\n")
           && now.equals(":0\r\n"));
-      case "XREAD", "XREADGROUP" -> old.startsWith("-ERR Unbalanced XREAD ") && now.startsWith("-ERR Unbalanced '");
+      case "XREAD", "XREADGROUP" ->
+        old.startsWith("-ERR Unbalanced XREAD ") && now.startsWith("-ERR Unbalanced '");
       case "DUMP" -> wasRead && isStreamPayload(old) && isStreamPayload(now);
       default -> false;
     };
@@ -34,11 +35,13 @@ final class StreamChanges {
   /** Redis 7.0 lets XSETID go below a deleted entry. */
   static boolean refusesLastId(Call call, byte[] expected, byte[] actual) {
     return call.name().equals("XSETID")
-        && text(actual).startsWith("-ERR The ID specified in XSETID is smaller than current max_deleted_entry_id");
+        && text(actual)
+            .startsWith("-ERR The ID specified in XSETID is smaller than current max_deleted_entry_id");
   }
 
   private static boolean isStreamPayload(String reply) {
-    return reply.startsWith("$") && !reply.startsWith("$-") && reply.charAt(reply.indexOf('\n') + 1) == STREAM_PAYLOAD;
+    return reply.startsWith("$") && !reply.startsWith("$-")
+        && reply.charAt(reply.indexOf('\n') + 1) == STREAM_PAYLOAD;
   }
 
   /** A reply of XINFO without the changed fields, and without the consumers that have nothing pending. */
@@ -49,7 +52,8 @@ final class StreamChanges {
     }
     List<String> items = parts.subList(1, parts.size());
     if (items.isEmpty() || !List.of(bulk("name"), bulk("length")).contains(items.getFirst())) {
-      return items.stream().map(StreamChanges::unchanged).collect(Collectors.joining("", reply.charAt(0) + "[", "]"));
+      return items.stream().map(StreamChanges::unchanged)
+          .collect(Collectors.joining("", reply.charAt(0) + "[", "]"));
     }
     boolean isConsumer = items.contains(bulk("idle")) || items.contains(bulk("seen-time"));
     StringBuilder kept = new StringBuilder();

@@ -1,6 +1,7 @@
 package io.pika.tests.tenant;
 
 import static io.pika.tests.tenant.TenantCluster.call;
+import static io.pika.tests.tenant.TenantCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.testkit.process.Member;
@@ -19,8 +20,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
@@ -47,10 +46,6 @@ class QuotaIT {
   private void createClassic(String tenant, Map<String, ?> limits) {
     TENANTS.createTenant(tenant, Map.of("limits", limits));
     createTable(tenant + "/shop", Map.of("slots", 1, "replicas", 1));
-  }
-
-  private static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await().atMost(ServerlessCluster.TIMEOUT).untilAsserted(assertion);
   }
 
   private JsonNode usage(String tenant) {

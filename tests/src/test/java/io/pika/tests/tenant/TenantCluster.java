@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -90,6 +92,30 @@ final class TenantCluster implements AfterEachCallback, AfterAllCallback {
       assertThat(reply.isError()).as("%s: %s", line, reply).isFalse();
     }
     return reply;
+  }
+
+  static void eventually(ThrowingRunnable assertion) {
+    await().atMost(ServerlessCluster.TIMEOUT).untilAsserted(assertion);
+  }
+
+  /** Logs in with any name and password, which must work at once. */
+  RespConnection connect(Member node, String user, String password) throws IOException {
+    RespConnection client = open(node);
+    call(client, "AUTH " + user + " " + password);
+    return client;
+  }
+
+  /** A connection that has not logged in. */
+  RespConnection open(Member node) throws IOException {
+    RespConnection client = node.connect();
+    clients.add(client);
+    client.timeout(ServerlessCluster.TIMEOUT);
+    return client;
+  }
+
+  /** The texts of an array or a push, separated by spaces. */
+  static String words(RespValue reply) {
+    return reply.items().stream().map(RespValue::text).collect(Collectors.joining(" "));
   }
 
   @Override

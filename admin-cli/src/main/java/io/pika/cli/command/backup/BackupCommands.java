@@ -55,7 +55,7 @@ public final class BackupCommands implements Runnable {
   private CommandSpec spec;
 
   /** These jobs take longer with the table's size, so the commands wait for a day by default. */
-  static final class LongTimeout implements IDefaultValueProvider {
+  public static final class LongTimeout implements IDefaultValueProvider {
     @Override
     public @Nullable String defaultValue(ArgSpec argument) {
       return argument instanceof OptionSpec option && option.longestName().equals("--timeout")

@@ -166,13 +166,15 @@ public final class TableCommands implements Runnable {
       @Mixin PasswordOptions password,
       @Parameters(paramLabel = "SOURCE", description = "Name of the serverless table.") String source,
       @Parameters(paramLabel = "NEW", description = "Name of the branch.") String name,
-      @Option(names = "--at", paramLabel = "TIME", description = "An ISO 8601 time (UTC if it has no zone), or an age such as 10m. Default: now.") String at)
+      @Option(names = "--at", paramLabel = "TIME", description = "An ISO 8601 time (UTC if it has no zone), or an age such as 10m. Default: now.") String at,
+      @Option(names = "--ttl", paramLabel = "DURATION", description = "Drop the branch after this time, such as 2h or 7d. Default: never.") String ttl)
       throws Exception {
     Screen screen = output.screen(surroundings);
     Map<String, Object> body = new LinkedHashMap<>(Map.of("name", name));
     if (at != null) {
       body.put("at", at);
     }
+    Optional.ofNullable(ttl).ifPresent(given -> body.put("ttl", given));
     password.read(surroundings).ifPresent(given -> body.put("password", given));
     ManagerApi api = manager.api(surroundings);
     JsonNode accepted = api.order("POST", path(source) + "/branches", body);
@@ -235,6 +237,9 @@ public final class TableCommands implements Runnable {
       fields.add(HistoryOutput.LINEAGE);
     }
     fields.addAll(TenantOutput.tableFields(table));
+    if (table.eviction() != null && !table.eviction().equals("noeviction")) {
+      fields.add(Column.of("eviction", "eviction"));
+    }
     if (TenantOutput.isTenantView(table)) {
       fields.removeIf(field -> field.title().equals("placed on") || field.cell().apply(json).isEmpty());
     }
@@ -345,9 +350,10 @@ public final class TableCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "set", mixinStandardHelpOptions = true, description = "Change a table's replicas and acks, or a serverless table's idle time, retention and compute class, while it is in use.", footer = {
+  @Command(name = "set", mixinStandardHelpOptions = true, description = "Change a table's replicas, acks and eviction policy, or a serverless table's idle time, retention, TTL and compute class, while it is in use.", footer = {
       "", "Examples:", "  ./pika table set shop --replicas 3 --acks majority",
-      "  ./pika table set shop --acks 1", "  ./pika table set app --suspend-after never", "",
+      "  ./pika table set shop --acks 1", "  ./pika table set app --suspend-after never",
+      "  ./pika table set acme/db1 --eviction allkeys-lru", "",
       "A new replica acknowledges writes after its full sync. Surplus replicas are removed once they are no"
           + " longer needed. Follow the progress with slot list or job list."})
   int set(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
@@ -357,6 +363,8 @@ public final class TableCommands implements Runnable {
       @Option(names = "--suspend-after", paramLabel = "DURATION", description = SUSPEND_AFTER_HELP) String suspendAfter,
       @Option(names = "--retention", paramLabel = "DURATION", description = RETENTION_HELP) String retention,
       @Option(names = "--compute", paramLabel = "shared|dedicated|auto", description = "Compute class of a table of the default tenant. Other tables have their tenant's.") String compute,
+      @Option(names = "--eviction", paramLabel = "POLICY", description = "What to do at the storage quota: noeviction, allkeys-lru, allkeys-lfu, allkeys-random, volatile-lru, volatile-lfu, volatile-random or volatile-ttl.") String eviction,
+      @Option(names = "--ttl", paramLabel = "DURATION", description = "Drop a branch after this time from now, or never.") String ttl,
       @Option(names = "--dry-run", description = "Show which nodes would gain or lose replicas, without changing them.") boolean dryRun)
       throws Exception {
     Map<String, Object> body = new LinkedHashMap<>();
@@ -366,17 +374,22 @@ public final class TableCommands implements Runnable {
     if (acks != null) {
       body.put("acks", acks);
     }
-    if (suspendAfter != null || retention != null || compute != null) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    Optional.ofNullable(compute).ifPresent(given -> settings.put("compute", given));
+    Optional.ofNullable(suspendAfter).ifPresent(given -> settings.put("suspend-after", given));
+    Optional.ofNullable(retention).ifPresent(given -> settings.put("retention", given));
+    Optional.ofNullable(eviction).ifPresent(given -> settings.put("eviction", given));
+    Optional.ofNullable(ttl).ifPresent(given -> settings.put("ttl", given));
+    if (!settings.isEmpty()) {
       if (dryRun || !body.isEmpty()) {
         throw new ParameterException(spec.subcommands().get("set"),
-            "--compute, --suspend-after and --retention cannot be combined with --replicas, --acks or --dry-run");
+            "--eviction, --ttl, --compute, --suspend-after and --retention cannot be combined with --replicas, --acks or --dry-run");
       }
-      return setServerless(manager.api(surroundings), output.screen(surroundings), name, compute,
-          suspendAfter, retention);
+      return setServerless(manager.api(surroundings), output.screen(surroundings), name, settings);
     }
     if (body.isEmpty()) {
       throw new ParameterException(spec.commandLine(),
-          "nothing to set: give --replicas or --acks, or --suspend-after, --retention or --compute");
+          "nothing to set: give --replicas or --acks, or --suspend-after, --retention, --compute, --eviction or --ttl");
     }
     ManagerApi api = manager.api(surroundings);
     if (dryRun) {
@@ -391,23 +404,20 @@ public final class TableCommands implements Runnable {
   }
 
   /** Retention goes last: shortening it discards history, so it should not be the half of a command that succeeds. */
-  private static int setServerless(ManagerApi api, Screen screen, String name, @Nullable String compute,
-      @Nullable String suspendAfter,
-      @Nullable String retention)
+  /** Each setting has a route of its name. */
+  private static int setServerless(ManagerApi api, Screen screen, String name, Map<String, String> settings)
       throws ApiException, InterruptedException {
     JsonNode table = JsonMapper.shared().missingNode();
     List<String> changes = new ArrayList<>();
-    if (compute != null) {
-      table = api.order("PUT", path(name) + "/compute", Map.of("compute", compute));
-      changes.add("compute " + compute);
-    }
-    if (suspendAfter != null) {
-      table = api.order("PUT", path(name) + "/suspend-after", Map.of("suspendAfter", suspendAfter));
-      changes.add("suspend-after " + ServerlessTable.serverless(table).suspendAfter());
-    }
-    if (retention != null) {
-      table = api.order("PUT", path(name) + "/retention", Map.of("retention", retention));
-      changes.add("retention " + ServerlessTable.serverless(table).retention());
+    for (Map.Entry<String, String> setting : settings.entrySet()) {
+      String route = setting.getKey();
+      table = api.order("PUT", path(name) + "/" + route,
+          Map.of(route.equals("suspend-after") ? "suspendAfter" : route, setting.getValue()));
+      changes.add(route + " " + switch (route) {
+        case "suspend-after" -> ServerlessTable.serverless(table).suspendAfter();
+        case "retention" -> ServerlessTable.serverless(table).retention();
+        default -> setting.getValue();
+      });
     }
     screen.done(table, "table " + name + " has " + String.join(" and ", changes));
     return ExitCode.OK;

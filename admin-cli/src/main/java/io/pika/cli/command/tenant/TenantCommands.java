@@ -12,6 +12,8 @@ import io.pika.cli.show.Progress;
 import io.pika.cli.show.Screen;
 import io.pika.cli.tenant.TenantLimitOptions;
 import io.pika.cli.tenant.TenantOutput;
+import io.pika.core.bytes.Bytes;
+import io.pika.core.model.LoginToken;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 @Command(name = "tenant", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
     "Create and manage tenants.",
@@ -34,6 +37,8 @@ public final class TenantCommands implements Runnable {
   private static final String GENERATE_HELP = "Generate a strong password and print it once. Logins with it need no slow hash.";
   private static final String COMPUTE_LABEL = "shared|dedicated|auto";
   private static final String COMPUTE_HELP = "Run on a process with other tenants, on its own process, or on its own while it is busy.";
+  private static final String DATABASES_LABEL = "shared|separate";
+  private static final String DATABASES_HELP = "Whether databases 0 to 15 are one server, with the same channels, scripts, functions, settings and users.";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final Surroundings surroundings;
@@ -61,11 +66,14 @@ public final class TenantCommands implements Runnable {
       @Mixin TenantLimitOptions limits,
       @Option(names = "--compute", paramLabel = COMPUTE_LABEL, description = COMPUTE_HELP
           + " Default: that of the tenant default.") @Nullable String compute,
+      @Option(names = "--databases", paramLabel = DATABASES_LABEL, description = DATABASES_HELP
+          + " Default: shared.") @Nullable String databases,
       @Parameters(paramLabel = "NAME", description = "Name of the tenant: lower-case letters, digits and hyphens.") String name)
       throws Exception {
     Screen screen = output.screen(surroundings);
     Map<String, Object> body = limits.body();
     body.put("name", name);
+    Optional.ofNullable(databases).ifPresent(given -> body.put("databases", given));
     if (compute != null) {
       body.put("compute", compute);
     }
@@ -118,7 +126,7 @@ public final class TenantCommands implements Runnable {
 
   @Command(name = "set", mixinStandardHelpOptions = true, description = {
       "Change a tenant's limits, budget, compute class or allow list.",
-      "Omitted options stay unchanged, and 0 removes a limit. A tenant's own token can change only the allow list."}, footer = {
+      "Omitted options stay unchanged, and 0 removes a limit. A tenant's own token can change only the allow list and --databases."}, footer = {
           "", "Examples:",
           "  ./pika tenant set acme --rate 5000 --burst 20000",
           "  ./pika tenant set acme --monthly-units 50000000 --spend-limit 25",
@@ -128,21 +136,39 @@ public final class TenantCommands implements Runnable {
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
       @Option(names = "--compute", paramLabel = COMPUTE_LABEL, description = COMPUTE_HELP
           + " For the tenant default: the class that new tenants and its new tables start with.") @Nullable String compute,
+      @Option(names = "--databases", paramLabel = DATABASES_LABEL, description = DATABASES_HELP) @Nullable String databases,
       @Option(names = "--allow-any", description = "Remove the allow list.") boolean allowAny)
       throws Exception {
     Map<String, Object> body = limits.body();
     if (compute != null) {
       body.put("compute", compute);
     }
+    Optional.ofNullable(databases).ifPresent(given -> body.put("databases", given));
     if (allowAny && body.put("allowList", List.of()) != null) {
       throw new ParameterException(output.command.commandLine(), "give either --allow or --allow-any");
     }
     if (body.isEmpty()) {
       throw new ParameterException(output.command.commandLine(),
-          "nothing to set: give a limit, --compute, --allow or --allow-any");
+          "nothing to set: give a limit, --compute, --databases, --allow or --allow-any");
     }
     output.screen(surroundings).card(manager.api(surroundings).order("PUT", path(name), body),
         TenantOutput.DETAILS);
+    return ExitCode.OK;
+  }
+
+  @Command(name = "login-token", mixinStandardHelpOptions = true, description = {
+      "Print a token that logs in without a user name, for clients that can send only a password.",
+      "It contains the password, which it prompts for by default, and ends when that changes. The cluster is not asked."}, footer = {
+          "", "Examples:", "  ./pika tenant login-token acme",
+          "  ./pika tenant login-token acme/app --password-stdin"})
+  int loginToken(@Mixin OutputOptions output, @Mixin PasswordOptions password,
+      @Parameters(paramLabel = "USER", description = "The user name that it stands for, such as acme, acme/app or acme/shop.") String user)
+      throws Exception {
+    Optional<String> given = password.read(surroundings);
+    String token = new LoginToken(user,
+        Bytes.of(given.isPresent() ? given.get() : password.prompt(surroundings))).encode();
+    output.screen(surroundings)
+        .done(JsonMapper.shared().createObjectNode().put("user", user).put("token", token), token);
     return ExitCode.OK;
   }
 

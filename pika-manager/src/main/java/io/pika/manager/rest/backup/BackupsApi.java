@@ -250,8 +250,18 @@ public final class BackupsApi {
     BackupCatalog.Described source = requireCatalog(call).find(backup.getId(), point.atMs())
         .orElseThrow(() -> notFound(backup.getId()));
     TableDescriptor.Builder table = Descriptors.parse(source.descriptor()).toBuilder()
-        .setSlots(backup.getSlotCount())
-        .setName(call.caller().qualifyBeside(backup.getTableName(), options.name()));
+        .setSlots(backup.getSlotCount());
+    if (options.replace() != null) {
+      TableRecord target = Lookup.table(call, options.replace());
+      long now = nowMs.getAsLong();
+      table.setName(options.inPlace().keptName(call, target, now)).setPasswordHash(target.passwordHash());
+      options.inPlace().carryOut(call,
+          BackupJobs.restore(backup, point.atMs(),
+              Descriptors.serverless(table.build(), call.term().serverless().backends()), origin, now),
+          target, now);
+      return;
+    }
+    table.setName(call.caller().qualifyBeside(backup.getTableName(), options.name()));
     if (options.password() != null) {
       table.setPasswordHash(passwords.hash(options.password()));
     }

@@ -5,6 +5,7 @@ import io.pika.core.rpc.TableDescriptor;
 import io.pika.manager.control.Term;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.JsonFields;
+import io.pika.manager.rest.serverless.InPlace;
 import io.pika.manager.rest.table.RaftApi;
 import io.pika.manager.rest.table.TablesApi;
 import io.pika.manager.rest.view.Views;
@@ -12,20 +13,31 @@ import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.task.Descriptors;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The body of a request to restore a backup. Null means as in the backup. */
 record RestoreOptions(String name, @Nullable String at, @Nullable String password,
     @Nullable Boolean serverless,
-    @Nullable Integer replicas, @Nullable Acks acks, Replication.@Nullable Log log) {
+    @Nullable Integer replicas, @Nullable Acks acks, Replication.@Nullable Log log, @Nullable String replace,
+    InPlace inPlace) {
 
   static RestoreOptions parse(JsonFields body) {
-    RestoreOptions options = new RestoreOptions(body.text("name"), body.optionalText("at"),
+    String replace = body.optionalText("replace");
+    if (replace != null
+        && Stream.of("name", "password", "serverless", "replicas", "acks", "log").anyMatch(body::has)) {
+      throw ApiError.badRequest("invalid_field",
+          "a table that is restored in place keeps its name and settings",
+          "give only replace, at, keepAs and ttl");
+    }
+    RestoreOptions options = new RestoreOptions(replace == null ? body.text("name") : "",
+        body.optionalText("at"),
         body.optionalText("password"),
         body.has("serverless") ? body.flag("serverless", false) : null,
         body.has("replicas") ? body.integer("replicas", 1) : null,
         body.has("acks") ? TablesApi.acks(body.text("acks")) : null,
-        body.has("log") ? RaftApi.log(body.text("log")) : null);
+        body.has("log") ? RaftApi.log(body.text("log")) : null, replace,
+        replace == null ? new InPlace(null, null) : InPlace.parse(body));
     body.end();
     return options;
   }
@@ -62,6 +74,7 @@ record RestoreOptions(String name, @Nullable String at, @Nullable String passwor
   public String toString() {
     return name + " at " + at + " serverless " + serverless + " replicas " + replicas
         + (acks == null ? "" : " acks " + Views.acks(acks))
-        + (log == null ? "" : " log " + log) + (password == null ? "" : " password");
+        + (log == null ? "" : " log " + log) + (password == null ? "" : " password")
+        + (replace == null ? "" : " replace " + replace + " " + inPlace);
   }
 }

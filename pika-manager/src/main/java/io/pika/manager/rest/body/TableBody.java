@@ -12,7 +12,8 @@ public record TableBody(int id, String name, int slots, String state, boolean bl
     @Nullable Integer keyRanges, @Nullable String rangeChange, List<Leader> leaders,
     @JsonUnwrapped ClusterBody.Traffic traffic, double crossSlotPerSecond, double crossSlotShare,
     @JsonUnwrapped @Nullable Alone alone, @Nullable Long keys, @Nullable Long bytes,
-    @Nullable Serverless serverless, @Nullable Lineage lineage, @JsonUnwrapped @Nullable Details details) {
+    @Nullable Serverless serverless, @Nullable Lineage lineage, @Nullable String eviction,
+    @JsonUnwrapped @Nullable Details details) {
   public record Balancing(boolean moves, long splitMegabytes, long splitOps) {}
 
   public record Leader(int node, int slots) {}
@@ -46,7 +47,8 @@ public record TableBody(int id, String name, int slots, String state, boolean bl
   public record Handover(String stage, String reason) {}
 
   public record Lineage(String kind, String source, @Nullable Integer sourceId,
-      @Nullable Boolean sourceDropped, @Nullable String at) {}
+      @Nullable Boolean sourceDropped, @Nullable String at, @Nullable String expiresAt,
+      @Nullable Boolean replaced) {}
 
   /** A table in a branch tree. Of a dropped table, only the id and the name are known. */
   public record Branch(int id, String name, boolean dropped, @Nullable String state,

@@ -2,6 +2,7 @@ package io.pika.manager.rest.serverless;
 
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.HistoryProto.Window;
+import io.pika.manager.branch.Ancestry;
 import io.pika.manager.branch.BranchTasks;
 import io.pika.manager.branch.StorageCalls;
 import io.pika.manager.rest.http.ApiError;
@@ -18,6 +19,7 @@ import io.pika.manager.rest.view.LineageViews;
 import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.IdentityRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.task.NodeChannels;
@@ -26,6 +28,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -45,6 +49,9 @@ public final class BranchesApi {
 
   public List<Route> routes() {
     return List.of(Route.post(TABLE + "/branches", Role.OPERATOR, this::create).forTenants(),
+        Route.post(TABLE + "/restore", Role.OPERATOR, this::restore).forTenants(),
+        Route.post(TABLE + "/reset", Role.OPERATOR, this::reset).forTenants(),
+        Route.put(TABLE + "/ttl", Role.OPERATOR, this::setTtl).forTenants(),
         Route.get(TABLE + "/branches", Role.VIEWER, BranchesApi::tree).forTenants(),
         Route.get(TABLE + "/timeline", Role.VIEWER, this::timeline).forTenants());
   }
@@ -55,21 +62,87 @@ public final class BranchesApi {
     String name = body.text("name");
     String at = body.optionalText("at");
     String password = body.optionalText("password");
+    String ttl = body.optionalText("ttl");
     body.end();
     OptionalLong atMs = PointInTime.parse(at, nowMs.getAsLong());
     Origin origin = StateChanges.origin(call, "branch " + call.path("table") + " " + name + " at "
-        + Objects.requireNonNullElse(at, "now") + (password == null ? "" : " password"));
+        + Objects.requireNonNullElse(at, "now") + (password == null ? "" : " password")
+        + (ttl == null ? "" : " ttl " + ttl));
     if (StateChanges.answerRepeated(call, origin)) {
       return;
     }
     TableRecord source = source(call);
     atMs.ifPresent(ms -> requireInWindow(call, source, ms));
-    Request.Creation branch = new Request.CreateServerlessTable(
-        call.caller().qualifyBeside(source.name(), name), source.slots(),
-        password == null ? source.passwordHash() : passwords.hash(password), source.crossSlot(),
-        source.asServerless().suspendAfterMs(), source.asServerless().retentionMs(),
-        call.term().serverless().backends(), origin);
-    StateChanges.carryOut(call, BranchTasks.branchOrder(source, branch, atMs.orElse(0), origin));
+    Request.Creation branch = like(call, source, call.caller().qualifyBeside(source.name(), name),
+        password == null ? source.passwordHash() : passwords.hash(password), origin);
+    StateChanges.carryOut(call, BranchTasks.branchOrder(source, branch, atMs.orElse(0), origin).with(Map.of(),
+        InPlace.expiresAtMs(ttl, nowMs.getAsLong())));
+  }
+
+  private static Request.Creation like(Call call, TableRecord source, String name, String passwordHash,
+      Origin origin) {
+    return new Request.CreateServerlessTable(name, source.slots(), passwordHash, source.crossSlot(),
+        source.asServerless().suspendAfterMs(),
+        source.asServerless().retentionMs(), call.term().serverless().backends(), origin);
+  }
+
+  private void restore(Call call) throws InterruptedException {
+    call.allowQuery("wait");
+    JsonFields body = call.body();
+    String at = body.optionalText("at");
+    String from = body.optionalText("from");
+    InPlace options = InPlace.parse(body);
+    body.end();
+    if (at == null && from == null) {
+      throw ApiError.badRequest("invalid_field", "give at, from or both",
+          "at is a time such as 10m; from is another table");
+    }
+    replace(call, options, at, "from " + from,
+        target -> from == null
+            ? target
+            : checked(Lookup.table(call,
+                call.caller().visibleName(call.caller().qualifyBeside(target.name(), from)))));
+  }
+
+  private void reset(Call call) throws InterruptedException {
+    call.allowQuery("wait");
+    JsonFields body = call.body();
+    String at = body.optionalText("at");
+    InPlace options = InPlace.parse(body);
+    body.end();
+    replace(call, options, at, "from its parent",
+        target -> checked(Ancestry.parent(call.term().state(), target)
+            .orElseThrow(() -> new ApiError(409, "no_parent",
+                "table " + target.name() + " is not a branch of an existing table",
+                "restore it from a table"))));
+  }
+
+  private void replace(Call call, InPlace options, @Nullable String at, String what,
+      UnaryOperator<TableRecord> sourceOf) throws InterruptedException {
+    long now = nowMs.getAsLong();
+    OptionalLong atMs = PointInTime.parse(at, now);
+    Origin origin = StateChanges.origin(call,
+        "restore " + call.path("table") + " " + what + " at " + at + " " + options);
+    if (StateChanges.answerRepeated(call, origin)) {
+      return;
+    }
+    TableRecord target = Lookup.table(call);
+    String kept = options.keptName(call, target, now);
+    TableRecord source = Ancestry.asOf(call.term().state(), sourceOf.apply(target),
+        atMs.orElse(Long.MAX_VALUE));
+    atMs.ifPresent(ms -> requireInWindow(call, source, ms));
+    options.carryOut(call, BranchTasks.branchOrder(source,
+        like(call, source, kept, target.passwordHash(), origin), atMs.orElse(0), origin), target, now);
+  }
+
+  private void setTtl(Call call) throws InterruptedException {
+    call.allowQuery();
+    JsonFields body = call.body();
+    long expiresAtMs = InPlace.expiresAtMs(body.text("ttl"), nowMs.getAsLong());
+    body.end();
+    int id = Lookup.table(call).id();
+    StateChanges.decideIfUnchanged(call, new IdentityRequest.ExpireBranch(id, expiresAtMs), id);
+    call.answer(200, CallerViews.of(call).wholeTable(Lookup.table(call)));
   }
 
   private void requireInWindow(Call call, TableRecord source, long atMs) {
@@ -96,6 +169,12 @@ public final class BranchesApi {
         .put("retentionMs", retentionMs).put("earliest", Views.time(window.getFromMs()))
         .put("latest", Views.time(window.getToMs())).put("storedBytes", window.getUploaded().getBytes())
         .put("historyBytes", window.getUploaded().getHistoryBytes());
+    // A restore in place can reach further back than a branch: into the state that an earlier restore has replaced.
+    TableRecord oldest = Ancestry.asOf(call.term().state(), table, 0);
+    json.put("earliestRestore",
+        Views.time(oldest.id() == table.id()
+            ? window.getFromMs()
+            : new StorageCalls(call.term(), channels).window(oldest).getFromMs()));
     if (window.getUploaded().getTimeMs() != 0) {
       json.put("uploadedUntil", Views.time(window.getUploaded().getTimeMs()));
     }
@@ -107,7 +186,10 @@ public final class BranchesApi {
   }
 
   private static TableRecord source(Call call) {
-    TableRecord table = Lookup.table(call);
+    return checked(Lookup.table(call));
+  }
+
+  private static TableRecord checked(TableRecord table) {
     if (!table.isServerless()) {
       throw new ApiError(409, "not_serverless",
           "table " + table.name() + " is not serverless and keeps no history",

@@ -63,6 +63,7 @@ public final class TablesApi {
         Route.put(TABLE + "/password", Role.OPERATOR, this::setPassword).forTenants(),
         Route.delete(TABLE + "/password", Role.OPERATOR, TablesApi::removePassword).forTenants(),
         Route.put(TABLE + "/cross-slot", Role.OPERATOR, TablesApi::setCrossSlot).forTenants(),
+        Route.put(TABLE + "/eviction", Role.OPERATOR, EvictionApi::set).forTenants(),
         Route.put(TABLE + "/replication", Role.OPERATOR, TablesApi::setReplication),
         Route.post(TABLE + "/double", Role.OPERATOR, TablesApi::doubleSlots),
         Route.post(TABLE + "/block", Role.OPERATOR, TablesApi::block),

@@ -53,7 +53,7 @@ public final class UsersApi {
 
   private static void list(Call call) {
     TableRecord table = Lookup.table(call);
-    Pages.byName(call, "users", call.term().state().attachments(table.id(), AttachmentKind.USER).values(),
+    Pages.byName(call, "users", call.term().state().attachments(table.holder(), AttachmentKind.USER).values(),
         Attachment::name, user -> view(call, user));
   }
 
@@ -90,8 +90,8 @@ public final class UsersApi {
   }
 
   private static @Nullable Attachment find(Call call, TableRecord table) {
-    AttachmentKey key = new AttachmentKey(table.id(), AttachmentKind.USER, call.path("user"));
-    return call.term().state().attachments(table.id(), AttachmentKind.USER).get(key);
+    AttachmentKey key = new AttachmentKey(table.holder(), AttachmentKind.USER, call.path("user"));
+    return call.term().state().attachments(table.holder(), AttachmentKind.USER).get(key);
   }
 
   /** As the caller has seen it, if they say what they have seen. */
@@ -177,10 +177,9 @@ public final class UsersApi {
   /** For what there is now; made anew when somebody else was faster. */
   private static void change(Call call, TableRecord table, Change change) throws InterruptedException {
     for (int attempt = 1;; attempt++) {
-      TableRecord now = call.term().state().table(table.id());
-      long expected = now == null ? 0 : now.attachedVersion(AttachmentKind.USER);
+      long expected = call.term().state().attachedVersion(table.holder(), AttachmentKind.USER);
       try {
-        long version = StateChanges.decide(call, new Request.ChangeAttachments(table.id(),
+        long version = StateChanges.decide(call, new Request.ChangeAttachments(table.holder(),
             AttachmentKind.USER, expected, List.of(change.edit())));
         call.term().awaitNodes(version, ANNOUNCED_WITHIN);
         return;

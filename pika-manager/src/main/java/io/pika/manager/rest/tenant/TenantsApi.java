@@ -1,6 +1,9 @@
 package io.pika.manager.rest.tenant;
 
+import io.pika.core.bytes.Bytes;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Limits;
+import io.pika.core.model.LoginToken;
 import io.pika.core.model.Tenant;
 import io.pika.core.net.Cidr;
 import io.pika.manager.rest.http.ApiError;
@@ -19,16 +22,20 @@ import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.request.ComputeRequest;
+import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.rules.SharedDatabases;
 import io.pika.manager.state.rules.TenantTables;
 import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.TableRecord;
+import io.pika.manager.task.AttachmentCopies;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -92,10 +99,12 @@ public final class TenantsApi {
     Limits limits = DEFAULT_LIMITS.with(limits(body.object("limits"), Limits.NONE.byName().keySet()));
     List<Cidr> allowList = Objects.requireNonNullElse(allowList(body), List.of());
     ComputeClass compute = ComputeField.optional(body);
+    boolean shared = sharedDatabases(body)
+        .orElse(call.term().state().config().featureLevel() >= FeatureLevel.SAFEGUARDS);
     body.end();
     String hash = generated != null ? generated.hash() : password == null ? "" : passwords.hash(password);
     StateChanges.decide(call,
-        new Request.CreateTenant(new Tenant(0, name, hash, limits, allowList), 0, compute));
+        new Request.CreateTenant(new Tenant(0, name, hash, limits, allowList, shared), 0, compute));
     // A gateway that does not know the tenant yet would spend a slow hash on its first login. Without a password there is none.
     if (!hash.isEmpty()) {
       awaitNodes(call);
@@ -120,14 +129,35 @@ public final class TenantsApi {
     Map<String, Long> limits = limits(body.object("limits"), Limits.NONE.byName().keySet());
     List<Cidr> allowList = allowList(body);
     ComputeClass compute = ComputeField.optional(body);
+    Optional<Boolean> shared = sharedDatabases(body);
     body.end();
     if (call.caller().isTenant() && (!limits.isEmpty() || compute != null)) {
       throw ApiError.operatorsOnly();
     }
     int id = Lookup.tenant(call).id();
-    change(call, id == Tenant.DEFAULT_ID && compute != null && limits.isEmpty() && allowList == null
-        ? new ComputeRequest.SetDefaultCompute(compute)
-        : new Request.UpdateTenant(id, limits, allowList, compute, call.expected()));
+    boolean switches = shared.isPresent() && shared.get() != Lookup.tenant(call).tenant().sharedDatabases();
+    Refusal conflict = switches && shared.get() ? SharedDatabases.conflict(call.term().state(), id) : null;
+    if (conflict != null) {
+      throw ApiError.of(conflict);
+    }
+    StateChanges.decide(call,
+        id == Tenant.DEFAULT_ID && compute != null && limits.isEmpty() && allowList == null && !switches
+            ? new ComputeRequest.SetDefaultCompute(compute)
+            : new Request.UpdateTenant(id, limits, allowList, compute, call.expected()));
+    if (switches) {
+      new AttachmentCopies(call.term().state(), request -> StateChanges.decide(call, request))
+          .shareDatabases(id, shared.get());
+    }
+    awaitNodes(call);
+    answer(call, 200, Lookup.tenant(call));
+  }
+
+  private static Optional<Boolean> sharedDatabases(JsonFields body) {
+    String word = body.optionalText("databases");
+    if (word != null && !word.equals("shared") && !word.equals("separate")) {
+      throw ApiError.badRequest("invalid_field", "databases must be shared or separate", "");
+    }
+    return Optional.ofNullable(word).map("shared"::equals);
   }
 
   private void setPassword(Call call) throws InterruptedException {
@@ -222,7 +252,11 @@ public final class TenantsApi {
       Passwords.@Nullable Generated generated) {
     ObjectNode json = view(call, tenant);
     call.answerVersion(tenant.settingsVersion());
-    call.answer(status, generated == null ? json : json.put("generatedPassword", generated.password()));
+    if (generated != null) {
+      json.put("generatedPassword", generated.password()).put("generatedToken",
+          new LoginToken(tenant.name(), Bytes.of(generated.password())).encode());
+    }
+    call.answer(status, json);
   }
 
   private static ObjectNode view(Call call, TenantRecord tenant) {
@@ -240,6 +274,7 @@ public final class TenantsApi {
         : tenant.compute();
     json.put("compute", compute.setting().word()).put("promotion", Views.word(compute.promotion()));
     if (tenant.id() != Tenant.DEFAULT_ID) {
+      json.put("databases", tenant.tenant().sharedDatabases() ? "shared" : "separate");
       ServerlessViews.tenantUrl(call.term(), tenant.name()).ifPresent(url -> json.put("url", url));
     }
     tenant.limits().byName().forEach(json.putObject("limits")::put);

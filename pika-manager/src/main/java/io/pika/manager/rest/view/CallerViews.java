@@ -22,7 +22,7 @@ public record CallerViews(Term term, Caller caller) {
   private static final Set<String> TABLE_FIELDS = Set.of("tenant", "database", "limits", "slots", "state",
       "blocked",
       "crossSlot", "replicas", "acks", "password", "createdAt", "etag", "operationsPerSecond", "latencyP50Us",
-      "latencyP99Us", "crossSlotPerSecond", "crossSlotShare", "keys", "bytes", "serverless");
+      "latencyP99Us", "crossSlotPerSecond", "crossSlotShare", "keys", "bytes", "serverless", "eviction");
   private static final Set<String> SERVERLESS_FIELDS = Set.of("state", "suspendAfter", "suspendAfterMs",
       "retention", "retentionMs", "url", "readConsistency", "computeClass", "runsOn");
   private static final Set<String> JOB_FIELDS = Set.of("kind", "status", "createdAt", "finishedAt", "steps",
@@ -62,7 +62,7 @@ public record CallerViews(Term term, Caller caller) {
   private TableBody.Lineage localize(TableBody.Lineage lineage) {
     return new TableBody.Lineage(lineage.kind(), caller.visibleName(lineage.source()),
         lineage.sourceId() == null ? null : tableId(lineage.sourceId()), lineage.sourceDropped(),
-        lineage.at());
+        lineage.at(), lineage.expiresAt(), lineage.replaced());
   }
 
   /** For a tenant, the database number, or -1 if the table was dropped. */

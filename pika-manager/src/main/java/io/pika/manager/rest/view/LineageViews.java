@@ -25,10 +25,11 @@ public final class LineageViews {
     Optional<TableRecord> source = branch ? live(state, lineage.sourceId()) : Optional.empty();
     return new TableBody.Lineage(Views.word(lineage.kind()),
         source.map(TableRecord::name).orElse(lineage.sourceName()), branch ? lineage.sourceId() : null,
-        branch ? source.isEmpty() : null, Views.timeUnlessZero(lineage.atMs()));
+        branch ? source.isEmpty() : null, Views.timeUnlessZero(lineage.atMs()),
+        branch ? Views.timeUnlessZero(lineage.expiresAtMs()) : null, lineage.replaced() ? true : null);
   }
 
-  /** The tree that contains a table. A branch has a higher id than its parent, so one ascending pass finds all of it. */
+  /** The tree that contains a table, parents first. Only a replaced state has a lower id than its parent, and needs another pass. */
   public static List<TableBody.Branch> family(CallerViews views, TableRecord member) {
     ClusterState state = views.term().state();
     TableRecord oldest = member;
@@ -45,10 +46,12 @@ public final class LineageViews {
             views.caller().visibleName(lineageOf(oldest).sourceName()),
             true, null, null, null, null));
     Set<Integer> ids = new HashSet<>(Set.of(rootId));
-    for (TableRecord table : state.tablesOf(member.tenant())) {
-      if (table.state() != TableState.DROPPING && ids.contains(parentId(table))) {
-        ids.add(table.id());
-        tables.add(node(views, table));
+    for (int found = 0; found < ids.size();) {
+      found = ids.size();
+      for (TableRecord table : state.tablesOf(member.tenant())) {
+        if (table.state() != TableState.DROPPING && ids.contains(parentId(table)) && ids.add(table.id())) {
+          tables.add(node(views, table));
+        }
       }
     }
     return tables;

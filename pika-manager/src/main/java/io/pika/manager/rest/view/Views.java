@@ -69,7 +69,8 @@ public final class Views {
         leaders(table), traffic(activity), Math.round(activity.crossSlotPerSecond() * 10) / 10.0,
         Math.round(activity.crossSlotShare() * 1000) / 1000.0,
         alone == null ? null : new TableBody.Alone(alone.records(), alone.bytes(), alone.ms()), keys, bytes,
-        serverless, lineage == null ? null : LineageViews.lineage(term.state(), lineage), details);
+        serverless, lineage == null ? null : LineageViews.lineage(term.state(), lineage),
+        term.state().evictionPolicy(table).word(), details);
   }
 
   private static List<TableBody.Leader> leaders(TableRecord table) {

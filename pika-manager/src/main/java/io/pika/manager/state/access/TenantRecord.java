@@ -1,11 +1,15 @@
 package io.pika.manager.state.access;
 
+import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Tenant;
 import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.SettingsVersion;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A tenant as the manager stores it.
@@ -14,9 +18,10 @@ import io.pika.manager.state.table.SettingsVersion;
  * @param createdAtMs kept by a recovery from the object store, so it tells tenants of the same name apart
  * @param deleting its logins are refused and everything it owns is being removed
  * @param descriptorCursor tables from this id on have yet to be marked for a new descriptor; 0: none
+ * @param attached topology version of the last change to the attachments of its shared databases, by kind
  */
 public record TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Sequences sequences,
-    int descriptorCursor, ComputePolicy compute) {
+    int descriptorCursor, ComputePolicy compute, Map<AttachmentKind, Long> attached) {
   public static final TenantRecord DEFAULT = created(Tenant.DEFAULT, 0, 0);
 
   /**
@@ -29,7 +34,17 @@ public record TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Se
 
   public TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Sequences sequences,
       int descriptorCursor) {
-    this(tenant, createdAtMs, deleting, sequences, descriptorCursor, ComputePolicy.DEDICATED);
+    this(tenant, createdAtMs, deleting, sequences, descriptorCursor, ComputePolicy.DEDICATED, Map.of());
+  }
+
+  public TenantRecord {
+    attached = attached.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(attached));
+  }
+
+  public TenantRecord withAttached(AttachmentKind kind, long version) {
+    Map<AttachmentKind, Long> after = new TreeMap<>(attached);
+    after.put(kind, version);
+    return new TenantRecord(tenant, createdAtMs, deleting, sequences, descriptorCursor, compute, after);
   }
 
   public static TenantRecord created(Tenant tenant, long atMs, int firstTable) {
@@ -51,24 +66,25 @@ public record TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Se
   /** Changes with the password, the limits, the allow list and the compute class. */
   public long settingsVersion() {
     return SettingsVersion.of(tenant.passwordHash() + limits().byName() + tenant.allowList()
-        + (compute.setting() == ComputeClass.DEDICATED ? "" : compute.setting().word()));
+        + (compute.setting() == ComputeClass.DEDICATED ? "" : compute.setting().word())
+        + (tenant.sharedDatabases() ? " shared" : ""));
   }
 
   public TenantRecord with(Tenant changed) {
-    return new TenantRecord(changed, createdAtMs, deleting, sequences, descriptorCursor, compute);
+    return new TenantRecord(changed, createdAtMs, deleting, sequences, descriptorCursor, compute, attached);
   }
 
   public TenantRecord with(ComputePolicy changed) {
-    return new TenantRecord(tenant, createdAtMs, deleting, sequences, descriptorCursor, changed);
+    return new TenantRecord(tenant, createdAtMs, deleting, sequences, descriptorCursor, changed, attached);
   }
 
   public TenantRecord withDescriptorCursor(int table) {
-    return new TenantRecord(tenant, createdAtMs, deleting, sequences, table, compute);
+    return new TenantRecord(tenant, createdAtMs, deleting, sequences, table, compute, attached);
   }
 
   public TenantRecord asDeleting() {
     return new TenantRecord(tenant.withPasswordHash(""), createdAtMs, true,
-        sequences, 0, compute);
+        sequences, 0, compute, attached);
   }
 
   public TenantRecord databaseTaken(int number) {
@@ -83,6 +99,6 @@ public record TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Se
   }
 
   private TenantRecord withSequences(Sequences changed) {
-    return new TenantRecord(tenant, createdAtMs, deleting, changed, descriptorCursor, compute);
+    return new TenantRecord(tenant, createdAtMs, deleting, changed, descriptorCursor, compute, attached);
   }
 }

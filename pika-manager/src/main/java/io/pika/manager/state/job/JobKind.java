@@ -29,7 +29,8 @@ public enum JobKind {
   CREATE_BACKUP(JobStep.ACCEPT, JobStep.RUN),
   VERIFY_BACKUP(JobStep.ACCEPT, JobStep.RUN),
   DELETE_BACKUP(JobStep.ACCEPT, JobStep.RUN),
-  DELETE_PREFIX(JobStep.ACCEPT, JobStep.RUN);
+  DELETE_PREFIX(JobStep.ACCEPT, JobStep.RUN),
+  SWAP_DATABASES(JobStep.ACCEPT, JobStep.RUN);
 
   private final List<JobStep> steps;
 

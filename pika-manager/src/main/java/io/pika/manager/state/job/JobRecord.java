@@ -3,7 +3,10 @@ package io.pika.manager.state.job;
 import io.pika.core.model.Tenant;
 import io.pika.core.model.TenantNames;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Multi-step work that goes on after the crash of a manager: where it is stands in the store.
@@ -24,6 +27,7 @@ public record JobRecord(long id, JobKind kind, int subject, String name, JobStat
     int successor, TaskState task) {
   /** A transaction of etcd takes so many with room for what else changes. */
   public static final int MOST_MOVES = 1000;
+  private static final String HOLDS = "holds";
 
   public JobRecord {
     steps = List.copyOf(steps);
@@ -69,6 +73,19 @@ public record JobRecord(long id, JobKind kind, int subject, String name, JobStat
   public String tenantName() {
     return TenantNames
         .tenantOf(kind.isAboutATable() && !kind.canBeHeld() && subject >= 0 ? name : origin.by());
+  }
+
+  /** The ids of the tables whose requests gateways hold for this job. */
+  public List<Integer> heldTables() {
+    return Arrays.stream(task.values().getOrDefault(HOLDS, "").split(" ")).filter(id -> !id.isEmpty())
+        .map(Integer::valueOf).toList();
+  }
+
+  public JobRecord holding(List<Integer> tables) {
+    return tables.isEmpty()
+        ? this
+        : with(
+            task.with(Map.of(HOLDS, tables.stream().map(String::valueOf).collect(Collectors.joining(" ")))));
   }
 
   public JobRecord withOwner(Owner owner) {

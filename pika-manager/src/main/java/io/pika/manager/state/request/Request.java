@@ -30,12 +30,15 @@ import io.pika.manager.state.table.PreviousConfiguration;
 import io.pika.manager.state.table.Replication;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Something that wants to change the state. */
 public sealed interface Request {
   /** Revisions and regions. */
   sealed interface OfDeployment extends Request permits DeploymentRequest {}
+
+  sealed interface OfIdentity extends Request permits IdentityRequest {}
 
   sealed interface OfCompute extends Request permits ComputeRequest {}
 
@@ -94,6 +97,13 @@ public sealed interface Request {
     public RestoreTable(JobKind kind, Creation table, Lineage lineage, Map<String, String> values,
         Origin origin) {
       this(kind, table, lineage, values, origin, Tenancy.DEFAULT);
+    }
+
+    /** With more arguments for its task, and a time at which the table is dropped unless that is 0. */
+    public RestoreTable with(Map<String, String> more, long expiresAtMs) {
+      Map<String, String> all = new TreeMap<>(values);
+      all.putAll(more);
+      return new RestoreTable(kind, table, lineage.expiringAt(expiresAtMs), all, origin, inherited);
     }
 
     public RestoreTable withLimits(Limits limits) {

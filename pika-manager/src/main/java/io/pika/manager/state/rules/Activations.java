@@ -2,6 +2,7 @@ package io.pika.manager.state.rules;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.ComputeLayout;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Scaling;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Activation;
@@ -17,6 +18,7 @@ import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /**
  * The state machine of a serverless table.
@@ -102,8 +104,12 @@ final class Activations {
   }
 
   /** Several writers add up their key counts. Their lists of idle waits are dropped, because each knows only its own slots. */
-  private static List<Change> released(StateView state, TableRecord table, int node, Activation reached) {
+  private static List<Change> released(StateView state, TableRecord table, int node, Activation reported) {
     Serverless before = table.asServerless();
+    Activation reached = reported.withNextExpiry(state.config().featureLevel() < FeatureLevel.SAFEGUARDS
+        ? 0
+        : LongStream.of(before.activation().nextExpiryMs(), reported.nextExpiryMs()).filter(ms -> ms > 0)
+            .min().orElse(0));
     if (table.ranges().size() == 1) {
       // Idle waits only save wakes, so a table without room for them suspends without them.
       List<Change> withWaits = release(state, table, before.with(reached));
@@ -111,7 +117,8 @@ final class Activations {
           .ofTable(state, table, new Decision.Accepted(withWaits, 0)) instanceof Decision.Accepted;
       return fits
           ? withWaits
-          : release(state, table, before.with(Activation.of(Phase.SUSPENDED, reached.keys())));
+          : release(state, table, before
+              .with(Activation.of(Phase.SUSPENDED, reached.keys()).withNextExpiry(reached.nextExpiryMs())));
     }
     List<Integer> pending = table.layout().pending();
     if (!pending.contains(node)) {
@@ -119,9 +126,10 @@ final class Activations {
     }
     long keys = reached.keys() + (pending.size() == table.ranges().size() ? 0 : before.activation().keys());
     return pending.size() == 1
-        ? release(state, table, before.with(Activation.of(Phase.SUSPENDED, keys)))
+        ? release(state, table,
+            before.with(Activation.of(Phase.SUSPENDED, keys).withNextExpiry(reached.nextExpiryMs())))
         : Layouts.changes(state, table, table.ranges(),
-            before.with(Activation.of(Phase.SUSPENDING, keys))
+            before.with(Activation.of(Phase.SUSPENDING, keys).withNextExpiry(reached.nextExpiryMs()))
                 .with(table.layout().withPending(Layouts.except(pending, node))));
   }
 
@@ -157,7 +165,16 @@ final class Activations {
 
   /** Suspends a table without waiting for its compute nodes. */
   static List<Change> abort(StateView state, TableRecord table, String error) {
-    return release(state, table, inPhase(table, Phase.SUSPENDED, error));
+    Serverless suspended = inPhase(table, Phase.SUSPENDED, error);
+    // A table that failed to wake is left alone until a client asks for it.
+    return release(state, table,
+        error.isEmpty() ? suspended.with(withUnknownExpiry(state, suspended.activation())) : suspended);
+  }
+
+  /** For a table whose last writer has not said when its next key expires: that may be at any time. */
+  static Activation withUnknownExpiry(StateView state, Activation suspended) {
+    return suspended.withNextExpiry(
+        state.config().featureLevel() < FeatureLevel.SAFEGUARDS ? 0 : Activation.UNKNOWN_EXPIRY);
   }
 
   private static List<Change> release(StateView state, TableRecord table, Serverless suspended) {

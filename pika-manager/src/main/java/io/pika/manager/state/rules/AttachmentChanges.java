@@ -4,12 +4,15 @@ import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.EvictionPolicy;
 import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.TableSetting;
 import io.pika.core.model.TableState;
-import io.pika.core.model.TenantNames;
+import io.pika.core.model.Tenant;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.MemoryBudget;
 import io.pika.manager.state.StateView;
+import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
@@ -39,14 +42,17 @@ public final class AttachmentChanges {
   private AttachmentChanges() {}
 
   static Decision decide(StateView state, Request.ChangeAttachments request) {
-    TableRecord table = state.table(request.table());
-    if (table == null || table.state() == TableState.DROPPING) {
-      return rejected(
-          Refusal.notFound("table_not_found", "there is no table with id " + request.table(), ""));
+    int holder = request.table();
+    Refusal absent = holderRefusal(state, request);
+    if (absent != null) {
+      return rejected(absent);
     }
-    if (!table.isPlaced()) {
-      return rejected(new Refusal(Refusal.Kind.UNAVAILABLE, "table_creating",
-          "the table is being created", "try again when it is ready"));
+    if (request.kind() == AttachmentKind.SETTING
+        && request.edits().stream().anyMatch(AttachmentChanges::startsEviction)) {
+      Refusal tooNew = IdentityChanges.levelRefusal(state, "eviction policies");
+      if (tooNew != null) {
+        return rejected(tooNew);
+      }
     }
     if (request.kind() == AttachmentKind.SETTING && state.config().featureLevel() < FeatureLevel.SERVERLESS) {
       return rejected(FeatureLevels.notFinalized("table settings"));
@@ -58,12 +64,12 @@ public final class AttachmentChanges {
     if (senseless != null) {
       return rejected(senseless);
     }
-    Map<AttachmentKey, Attachment> now = state.attachments(table.id(), request.kind());
+    Map<AttachmentKey, Attachment> now = state.attachments(holder, request.kind());
     List<AttachmentEdit> due = request.edits().stream().filter(edit -> !isDone(edit, now, request)).toList();
     if (due.isEmpty()) {
-      return new Decision.Accepted(List.of(), table.attachedVersion(request.kind()));
+      return new Decision.Accepted(List.of(), state.attachedVersion(holder, request.kind()));
     }
-    if (table.attachedVersion(request.kind()) != request.expected()) {
+    if (state.attachedVersion(holder, request.kind()) != request.expected()) {
       return rejected(Refusal.conflict(CONFLICT, "another request made a conflicting change",
           "read the current version and try again"));
     }
@@ -71,11 +77,51 @@ public final class AttachmentChanges {
     if (tooMuch != null) {
       return rejected(tooMuch);
     }
-    Decision decision = accepted(state, table, request.kind(), due);
+    Decision decision = accepted(state, holder, request.kind(), due);
     // A tenant that is over its share still gets its backups.
     return request.kind() == AttachmentKind.BACKUP
         ? MemoryAdmission.withinTotal(state, decision)
-        : MemoryAdmission.ofTable(state, table, decision);
+        : admit(state, holder, decision);
+  }
+
+  private static boolean startsEviction(AttachmentEdit edit) {
+    return edit.name().equals(EvictionPolicy.SETTING) && edit.content() != null
+        && !edit.content().equals(TableSetting.encode(EvictionPolicy.NOEVICTION.word()));
+  }
+
+  private static @Nullable Refusal holderRefusal(StateView state, Request.ChangeAttachments request) {
+    if (Tenant.isServerScope(request.table())) {
+      TenantRecord tenant = state.tenant(Tenant.ofServerScope(request.table()));
+      return tenant == null
+          || (tenant.deleting() && request.edits().stream().anyMatch(edit -> edit.content() != null))
+              ? Tenants.GONE
+              : IdentityChanges.levelRefusal(state, "shared databases");
+    }
+    TableRecord table = state.table(request.table());
+    if (table == null || table.state() == TableState.DROPPING) {
+      return Refusal.notFound("table_not_found", "there is no table with id " + request.table(), "");
+    }
+    if (table.details().tenancy().held() && request.kind() != AttachmentKind.BACKUP) {
+      return new Refusal(Refusal.Kind.UNAVAILABLE, "table_in_use", "the table is being restored or swapped",
+          "try again in a moment");
+    }
+    return table.isPlaced()
+        ? null
+        : new Refusal(Refusal.Kind.UNAVAILABLE, "table_creating", "the table is being created",
+            "try again when it is ready");
+  }
+
+  private static Decision admit(StateView state, int holder, Decision decision) {
+    return Tenant.isServerScope(holder)
+        ? MemoryAdmission.ofTenant(state, owner(state, holder).name(), decision)
+        : MemoryAdmission.ofTable(state, Objects.requireNonNull(state.table(holder)), decision);
+  }
+
+  private static TenantRecord owner(StateView state, int holder) {
+    return Objects.requireNonNull(
+        state.tenant(Tenant.isServerScope(holder)
+            ? Tenant.ofServerScope(holder)
+            : Objects.requireNonNull(state.table(holder)).tenant()));
   }
 
   private static boolean isDone(AttachmentEdit edit, Map<AttachmentKey, Attachment> now,
@@ -84,13 +130,17 @@ public final class AttachmentChanges {
     return Objects.equals(there == null ? null : there.content(), edit.content());
   }
 
-  private static Decision accepted(StateView state, TableRecord table, AttachmentKind kind,
+  private static Decision accepted(StateView state, int holder, AttachmentKind kind,
       List<AttachmentEdit> edits) {
     long version = state.nextVersion();
     List<Change> changes = new ArrayList<>();
-    changes.add(new Change.TablePut(table.withAttached(kind, version)));
+    // The descriptors of shared databases have a copy, which the cursor has written again.
+    changes.add(Tenant.isServerScope(holder)
+        ? new Change.TenantPut(owner(state, holder).withAttached(kind, version)
+            .withDescriptorCursor(owner(state, holder).deleting() ? 0 : 1))
+        : new Change.TablePut(Objects.requireNonNull(state.table(holder)).withAttached(kind, version)));
     for (AttachmentEdit edit : edits) {
-      AttachmentKey key = new AttachmentKey(table.id(), kind, edit.name());
+      AttachmentKey key = new AttachmentKey(holder, kind, edit.name());
       Bytes content = edit.content();
       changes.add(content == null
           ? new Change.AttachmentGone(key)
@@ -156,10 +206,8 @@ public final class AttachmentChanges {
 
   /** Zero for the default tenant, which has no such limit. */
   private static long bytesOfTenant(StateView state, int table) {
-    String name = Objects.requireNonNull(state.table(table)).name();
-    return TenantNames.isQualified(name)
-        ? state.use().ofTenant(TenantNames.tenantOf(name)).contentBytes()
-        : 0;
+    TenantRecord tenant = owner(state, table);
+    return tenant.id() == Tenant.DEFAULT_ID ? 0 : state.use().ofTenant(tenant.name()).contentBytes();
   }
 
   private static long bytes(Map<AttachmentKey, Attachment> attachments) {

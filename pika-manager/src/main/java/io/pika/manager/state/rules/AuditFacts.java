@@ -176,6 +176,9 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
       facts.put("allowList", tenant.tenant().allowList().toString());
       putLimits(facts, tenant.limits());
       putCompute(facts, tenant.compute());
+      if (tenant.tenant().sharedDatabases()) {
+        facts.put("databases", "shared");
+      }
     }
     return facts;
   }
@@ -235,7 +238,6 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
 
   /** By its name, because one change may be of several. */
   private static AuditFacts attached(StateView state, AttachmentKey key, @Nullable Attachment after) {
-    TableRecord table = state.table(key.table());
     Attachment before = state.attachments(key.table(), key.kind()).get(key);
     SortedMap<String, String> was = new TreeMap<>();
     SortedMap<String, String> is = new TreeMap<>();
@@ -245,8 +247,16 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
     if (after != null) {
       is.put(key.name(), text(key.kind(), after, before == null ? List.of() : passwords(key.kind(), before)));
     }
-    return new AuditFacts(key.kind().word() + " " + key.name() + " of table "
-        + (table == null ? Integer.toString(key.table()) : table.name()), was, is);
+    return new AuditFacts(key.kind().word() + " " + key.name() + " of " + holder(state, key.table()), was,
+        is);
+  }
+
+  private static String holder(StateView state, int id) {
+    TenantRecord tenant = Tenant.isServerScope(id) ? state.tenant(Tenant.ofServerScope(id)) : null;
+    TableRecord table = state.table(id);
+    return tenant != null
+        ? "tenant " + tenant.name()
+        : "table " + (table == null ? Integer.toString(id) : table.name());
   }
 
   private static List<String> passwords(AttachmentKind kind, Attachment attachment) {

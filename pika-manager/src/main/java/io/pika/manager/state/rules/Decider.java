@@ -25,6 +25,7 @@ import io.pika.manager.state.request.ComputeRequest;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.DeploymentRequest;
 import io.pika.manager.state.request.Expected;
+import io.pika.manager.state.request.IdentityRequest;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.Names;
@@ -61,6 +62,7 @@ public final class Decider {
         new Decision.Accepted(List.of(new Change.ConfigPut(state.config().withNextKeyEpoch())), 0);
       case DeploymentRequest change -> new DeploymentChanges(state).decide(change);
       case ComputeRequest change -> ComputeChanges.decide(state, change, nowMs);
+      case IdentityRequest change -> IdentityChanges.decide(state, change);
       case Request.FinalizeUpgrade upgrade -> FeatureLevels.finalizeUpgrade(state, upgrade);
       case Request.Depose depose -> Elections.depose(state, depose);
       case Request.Elect elect -> Elections.elect(state, elect);
@@ -262,6 +264,11 @@ public final class Decider {
 
   private static Decision rename(StateView state, TableRecord table, Request.RenameTable rename, long nowMs) {
     String name = rename.newName();
+    JobRecord creating = state.lifeJob(table.id());
+    if (creating != null && Exchanges.isExchange(creating) && table.state() == TableState.CREATING) {
+      return rejected(Refusal.conflict("table_not_ready", "table " + table.name() + " is being restored",
+          "wait until its job is done"));
+    }
     if (!Names.isQualifiedName(name)) {
       return rejected(invalidName(name));
     }

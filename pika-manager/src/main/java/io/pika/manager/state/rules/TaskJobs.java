@@ -39,6 +39,15 @@ final class TaskJobs {
     if (state.config().featureLevel() < FeatureLevel.SERVERLESS) {
       return new Decision.Rejected(FeatureLevels.notFinalized("restores"));
     }
+    String replaced = restore.values().get(Exchanges.REPLACES);
+    Refusal refusal = replaced != null
+        ? Exchanges.restoreRefusal(state, Integer.parseInt(replaced))
+        : restore.lineage().expiresAtMs() == 0
+            ? null
+            : IdentityChanges.levelRefusal(state, "expiring branches");
+    if (refusal != null) {
+      return new Decision.Rejected(refusal);
+    }
     Decision creation = switch (restore.table()) {
       case Request.CreateTable classic -> Decider.createWithAnySlotCount(state, classic, nowMs);
       case Request.CreateServerlessTable serverless ->
@@ -72,10 +81,14 @@ final class TaskJobs {
   static Decision advance(StateView state, JobRecord job, Request.OfTask report, long nowMs) {
     return switch (report) {
       case Request.SaveTask save -> new Decision.Accepted(
-          save.task().equals(job.task()) ? List.of() : List.of(new Change.JobPut(job.with(save.task()))),
+          save.task().equals(job.task())
+              ? List.of()
+              : List.of(new Change.JobPut(job.with(save.task()).holding(job.heldTables()))),
           job.id());
       case Request.DataRestored data -> new Decision.Accepted(
-          List.of(new Change.TablePut(withData(target(state, job), data, state.nextVersion()))), job.id());
+          List.of(new Change.TablePut(withData(state, target(state, job), data))), job.id());
+      case Request.FinishTask finish when Exchanges.isExchange(job) ->
+        exchange(state, job, finish.task(), nowMs);
       case Request.FinishTask finish -> job.kind().restoresTable()
           ? JobSteps.open(state, job.with(finish.task()), target(state, job), nowMs)
           : new Decision.Accepted(JobSteps.over(state, job.with(finish.task()).done(nowMs)), job.id());
@@ -83,15 +96,29 @@ final class TaskJobs {
     };
   }
 
+  private static Decision exchange(StateView state, JobRecord job, TaskState task, long nowMs) {
+    List<Change> changes = new ArrayList<>(Exchanges.finish(state, job, nowMs));
+    if (changes.isEmpty()) {
+      return abort(state, job.failed("the table was dropped", nowMs), nowMs);
+    }
+    changes.addAll(job.kind().restoresTable()
+        ? List.of(new Change.JobPut(job.with(task).next(JobStep.ANNOUNCE, state.nextVersion(), nowMs)))
+        : JobSteps.over(state, job.with(task).done(nowMs)));
+    return new Decision.Accepted(changes, job.id());
+  }
+
   /** Epochs never decrease within a slot, so a serverless table continues above the epochs in its data. */
-  private static TableRecord withData(TableRecord table, Request.DataRestored data, long version) {
+  private static TableRecord withData(StateView state, TableRecord table, Request.DataRestored data) {
+    long version = state.nextVersion();
     Lineage lineage = Objects.requireNonNull(table.details().lineage());
     TableRecord after = table.with(table.details().with(lineage.at(data.atMs())));
     if (!table.isServerless()) {
       return after;
     }
     long epoch = Math.max(table.epoch(), data.epoch() + 1);
-    return after.with(table.asServerless().with(Activation.of(Phase.SUSPENDED, data.keys())), version)
+    return after
+        .with(table.asServerless()
+            .with(Activations.withUnknownExpiry(state, Activation.of(Phase.SUSPENDED, data.keys()))), version)
         .withRanges(Activations.ranges(table.slots(), epoch, SlotRange.NO_LEADER), version);
   }
 

@@ -107,7 +107,11 @@ public final class TenantTables {
     boolean free = wanted >= Tenant.DATABASES
         && live(state, tenant.id()).stream().noneMatch(other -> other.database() == wanted);
     int number = numberInName(table.name()).orElse(free ? wanted : tenant.sequences().nextDatabase());
-    return List.of(put(table, new Tenancy(tenant.id(), number, inherited.limits())),
+    int scope = number < Tenant.DATABASES && tenant.tenant().sharedDatabases()
+        ? Tenant.serverScope(tenant.id())
+        : 0;
+    return List.of(
+        put(table, new Tenancy(tenant.id(), number, inherited.limits()).withIdentity(number, scope)),
         new Change.TenantPut(tenant.databaseTaken(number)));
   }
 
@@ -176,7 +180,7 @@ public final class TenantTables {
           Refusal.notFound("table_not_found", "there is no table with id " + set.table(), ""));
     }
     Tenancy before = table.details().tenancy();
-    Tenancy after = new Tenancy(before.tenant(), before.database(), before.limits().with(set.limits()));
+    Tenancy after = before.with(before.limits().with(set.limits()));
     return new Decision.Accepted(after.equals(before)
         ? List.of()
         : List.of(put(table.withState(table.state(), state.nextVersion()), after)), table.id());

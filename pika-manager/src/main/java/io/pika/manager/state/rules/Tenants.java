@@ -1,5 +1,7 @@
 package io.pika.manager.state.rules;
 
+import io.pika.core.model.AttachmentEdit;
+import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Tenant;
 import io.pika.core.model.TenantNames;
@@ -79,6 +81,9 @@ public final class Tenants {
       return new Decision.Rejected(ambiguousLogin(name));
     }
     Refusal tooNew = ComputeChanges.levelRefusal(state, create.compute());
+    tooNew = tooNew == null && wanted.sharedDatabases()
+        ? IdentityChanges.levelRefusal(state, "shared databases")
+        : tooNew;
     if (tooNew != null) {
       return new Decision.Rejected(tooNew);
     }
@@ -86,7 +91,7 @@ public final class Tenants {
         .of(Objects.requireNonNullElse(create.compute(), state.cluster().defaultCompute()));
     Counters counters = state.counters();
     Tenant tenant = new Tenant(counters.nextTenant(), name, wanted.passwordHash(), wanted.limits(),
-        wanted.allowList());
+        wanted.allowList(), wanted.sharedDatabases());
     long createdAtMs = create.createdAtMs() == 0 ? nowMs : create.createdAtMs();
     return new Decision.Accepted(List.of(new Change.CountersPut(counters.tenantTaken()),
         new Change.TenantPut(TenantRecord.created(tenant, createdAtMs, counters.nextTable()).with(compute))),
@@ -99,7 +104,7 @@ public final class Tenants {
         "clients log in with either name; choose another one");
   }
 
-  private static Decision ifActive(StateView state, int id, Expected expected,
+  static Decision ifActive(StateView state, int id, Expected expected,
       Function<TenantRecord, Decision> decide) {
     TenantRecord tenant = state.tenant(id);
     if (tenant == null) {
@@ -128,7 +133,7 @@ public final class Tenants {
         tenant
             .with(new Tenant(before.id(), before.name(), before.passwordHash(),
                 before.limits().with(update.limits()),
-                Objects.requireNonNullElse(update.allowList(), before.allowList())))
+                Objects.requireNonNullElse(update.allowList(), before.allowList()), before.sharedDatabases()))
             .with(compute == null ? tenant.compute() : ComputePolicy.of(compute)));
   }
 
@@ -178,7 +183,20 @@ public final class Tenants {
         .or(() -> state.tokensOf(tenant.name()).stream().findFirst()
             .map(token -> new Request.RevokeToken(token.id())))
         .or(() -> state.access().accountsOf(tenant.name()).stream().findFirst()
-            .map(account -> new Request.RemoveAccount(account.name(), Expected.ANY)));
+            .map(account -> new Request.RemoveAccount(account.name(), Expected.ANY)))
+        .or(() -> SharedDatabases.KINDS.stream()
+            .flatMap(kind -> attachmentRemoval(state, Tenant.serverScope(tenant.id()), kind).stream())
+            .findFirst());
+  }
+
+  private static Optional<Request> attachmentRemoval(StateView state, int holder, AttachmentKind kind) {
+    List<AttachmentEdit> edits = state.attachments(holder, kind).keySet().stream()
+        .limit(AttachmentEdit.MAX_EDITS)
+        .map(key -> AttachmentEdit.remove(key.name())).toList();
+    return edits.isEmpty()
+        ? Optional.empty()
+        : Optional
+            .of(new Request.ChangeAttachments(holder, kind, state.attachedVersion(holder, kind), edits));
   }
 
   /** Whether the tenant is being deleted and no longer owns a table, token or account. */

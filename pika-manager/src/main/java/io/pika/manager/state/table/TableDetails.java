@@ -25,7 +25,7 @@ public record TableDetails(@Nullable Lineage lineage, long unpublishedVersion, T
         ComputePolicy.DEDICATED);
   }
 
-  public TableDetails with(Lineage changed) {
+  public TableDetails with(@Nullable Lineage changed) {
     return new TableDetails(changed, unpublishedVersion, tenancy, keyRanges, balance, readConsistency,
         compute);
   }

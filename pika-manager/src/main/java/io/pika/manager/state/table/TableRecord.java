@@ -11,6 +11,7 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.model.Tenancy;
 import io.pika.core.model.Tenant;
 import java.util.Collections;
 import java.util.List;
@@ -131,6 +132,15 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
 
   public Limits limits() {
     return details.tenancy().limits();
+  }
+
+  /** See {@link Tenancy#holderOf}. */
+  public int holder() {
+    return details.tenancy().holderOf(id);
+  }
+
+  public TableRecord with(Tenancy changed, long version) {
+    return withState(state, version).with(details.with(changed));
   }
 
   public TableRecord withName(String newName, long version) {

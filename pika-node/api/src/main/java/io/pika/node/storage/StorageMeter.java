@@ -8,6 +8,11 @@ public interface StorageMeter {
 
   boolean isOverQuota(Table table);
 
+  /** The size above which the table evicts; 0 if it never does. */
+  default long evictAtBytes(int table) {
+    return 0;
+  }
+
   /** For a server without a manager. */
   record None() implements StorageMeter {
     @Override

@@ -156,7 +156,8 @@ final class Assignment implements TableRole {
       long keys = isFirst && !sharesTable ? state().activation().keys() : 0;
       attached = isFirst ? attach() : attached;
       if (attached == null) {
-        reportUntilEnded(Reports.of(ComputeEvent.COMPUTE_RELEASED).setKeys(keys));
+        reportUntilEnded(Reports.of(ComputeEvent.COMPUTE_RELEASED).setKeys(keys)
+            .setNextExpiryMs(Serverless.Activation.UNKNOWN_EXPIRY));
       } else if (run(attached, isFirst ? this::open : _ -> {}) == Outcome.PARKED) {
         return Outcome.PARKED;
       }
@@ -245,6 +246,7 @@ final class Assignment implements TableRole {
     pauseWhile(this::hasOpenRequests, MAX_STREAMING_AT_SUSPEND);
     ComputeReport.Builder released = Reports.of(ComputeEvent.COMPUTE_RELEASED)
         .setKeys(parts.store().keys(writer.table(), writer.fromSlot(), writer.toSlot()));
+    released.setNextExpiryMs(host.background.nextExpiryMs(writer));
     if (!sharesTable) {
       released.setIdleWaits(ByteString.copyFrom(parts.idleWaits().apply(writer.table())));
     }

@@ -1,5 +1,6 @@
 package io.pika.node.compute;
 
+import io.pika.core.model.Serverless;
 import io.pika.node.engine.background.BigKeySearch;
 import io.pika.node.engine.background.Expirer;
 import io.pika.node.engine.background.ReplySweeper;
@@ -46,6 +47,16 @@ final class BackgroundWork implements AutoCloseable {
       expirer.catchUp(writer.table(), MAX_EXPIRY_AT_WAKE);
     } catch (StoreException error) {
       LOG.warn("expired keys will be deleted later: {}", error.getMessage());
+    }
+  }
+
+  /** For a suspend: see {@link io.pika.core.model.Serverless.Activation#nextExpiryMs}. The queue's own time may be that of a retry. */
+  long nextExpiryMs(Wal.Writer writer) {
+    try {
+      parts.store().findDue(writer.table(), writer.fromSlot(), writer.toSlot());
+      return expirer.nextExpiryMs(writer.table(), writer.fromSlot(), writer.toSlot());
+    } catch (StoreException unreadable) {
+      return Serverless.Activation.UNKNOWN_EXPIRY;
     }
   }
 

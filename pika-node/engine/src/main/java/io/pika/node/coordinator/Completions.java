@@ -59,19 +59,26 @@ final class Completions {
 
   /** Repeats a message to the slot's current leader until it is answered or the time is up. */
   CompletableFuture<Delivery> deliver(Slot slot, Message message, long timeoutMs) {
-    Retry retry = new Retry(slot, message, node.timer().nowMs() + timeoutMs);
+    return deliver(slot.table(), slot, message, timeoutMs);
+  }
+
+  /** The same for a transaction of {@code fromTable}, which may be another table than the slot's. */
+  CompletableFuture<Delivery> deliver(int fromTable, Slot slot, Message message, long timeoutMs) {
+    Retry retry = new Retry(fromTable, slot, message, node.timer().nowMs() + timeoutMs);
     retry.send();
     return retry.result;
   }
 
   private final class Retry {
+    private final int fromTable;
     private final Slot slot;
     private final Message message;
     private final long deadlineMs;
     private final CompletableFuture<Delivery> result = new CompletableFuture<>();
     private long backoffMs;
 
-    Retry(Slot slot, Message message, long deadlineMs) {
+    Retry(int fromTable, Slot slot, Message message, long deadlineMs) {
+      this.fromTable = fromTable;
       this.slot = slot;
       this.message = message;
       this.deadlineMs = deadlineMs;
@@ -80,7 +87,9 @@ final class Completions {
     void send() {
       Table table = node.topology().table(slot.table());
       long leftMs = deadlineMs + node.timer().extensionMs() - node.timer().nowMs();
-      if (table == null || slot.slot() >= table.slots() || leftMs <= 0) {
+      if (fromTable != slot.table() && leftMs > 0) {
+        var _ = node.transport().sendAcross(fromTable, slot, message, leftMs).thenAccept(this::delivered);
+      } else if (table == null || slot.slot() >= table.slots() || leftMs <= 0) {
         result.complete(Delivery.Unanswered.UNKNOWN);
       } else {
         var _ = node.transport().send(table, slot.slot(), message, leftMs).thenAccept(this::delivered);

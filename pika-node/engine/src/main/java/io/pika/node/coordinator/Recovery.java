@@ -35,8 +35,9 @@ public final class Recovery {
   public void resolve(Slot slot, PreparedRow prepared) {
     Row row = new Row(slot, prepared.id());
     if (resolving.add(row)) {
+      int table = prepared.primaryTable() == Message.SAME_TABLE ? slot.table() : prepared.primaryTable();
       var _ = completions
-          .deliver(new Slot(slot.table(), prepared.primary()), new Message.Resolve(row.id),
+          .deliver(slot.table(), new Slot(table, prepared.primary()), new Message.Resolve(row.id),
               Completions.TIMEOUT_MS)
           .thenCompose(outcome -> apply(row, outcome)).thenAccept(applied -> {
             resolving.remove(row);
@@ -63,7 +64,7 @@ public final class Recovery {
       // The row may not be replicated yet. The response to RESOLVE waits for that.
       var _ = completions.deliver(primary, new Message.Resolve(row.id), Completions.TIMEOUT_MS)
           .thenCompose(outcome -> outcome.is(Response.COMMITTED)
-              ? completions.commit(primary.table(), row.id, decision.participants(), decision.slotCount())
+              ? commit(primary, decision)
               : CompletableFuture.completedFuture(false))
           .thenAccept(applied -> node.timer().after(RETENTION_MS, () -> {
             if (applied) {
@@ -72,5 +73,16 @@ public final class Recovery {
             sweeping.remove(row);
           }));
     }
+  }
+
+  /** A transaction over two tables has one participant. */
+  private CompletableFuture<Boolean> commit(Slot primary, DecisionRow decision) {
+    return decision.participantTable() == Message.SAME_TABLE
+        ? completions.commit(primary.table(), decision.id(), decision.participants(), decision.slotCount())
+        : completions
+            .deliver(primary.table(),
+                new Slot(decision.participantTable(), decision.participants().getFirst()),
+                new Message.Commit(decision.id()), Completions.TIMEOUT_MS)
+            .thenApply(delivery -> delivery.is(Response.DONE));
   }
 }

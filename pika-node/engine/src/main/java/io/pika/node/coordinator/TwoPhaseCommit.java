@@ -84,7 +84,7 @@ final class TwoPhaseCommit {
   }
 
   /** Each slot confirms that it has held its lock since it was read. */
-  private void vote(List<Integer> slots, IntFunction<Message> messages) {
+  void vote(List<Integer> slots, IntFunction<Message> messages) {
     calls.callAll(slots, messages, timeoutMs).forEach((slot, delivery) -> {
       if (!delivery.is(Response.DONE)) {
         throw AbortException.of(slot, delivery);
@@ -94,7 +94,7 @@ final class TwoPhaseCommit {
   }
 
   /** Returns false if the outcome is unknown. The prepared slots then ask the primary themselves. */
-  private boolean decide(Slot primary, Message.Decide decide, Reply reply) {
+  boolean decide(Slot primary, Message.Decide decide, Reply reply) {
     long startMs = node.timer().realMs();
     Delivery first = calls.await(
         home == null ? calls.send(primary.slot(), decide, timeoutMs) : home.decide(decide, reply), timeoutMs);

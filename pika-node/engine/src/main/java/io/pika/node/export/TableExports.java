@@ -129,8 +129,9 @@ public final class TableExports implements MeterBinder {
           client.send(new PieceSource.Piece.Next(Unpooled.wrappedBuffer(bytes)));
           sentBytes.add(bytes.length);
         });
-        file.begin(clock.instant(), topology.attachments(table.id(), AttachmentKind.LIBRARY).all().stream()
-            .map(library -> library.content().array()).toList());
+        file.begin(clock.instant(),
+            topology.attachments(topology.holder(table.id()), AttachmentKind.LIBRARY).all().stream()
+                .map(library -> library.content().array()).toList());
       }
       return file;
     }

@@ -3,6 +3,7 @@ package io.pika.node.isolation;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pika.core.model.Table;
+import io.pika.core.model.Tenant;
 import io.pika.core.rate.TokenBucket;
 import io.pika.core.topology.Topology;
 import io.pika.proxy.protocol.Glob;
@@ -35,7 +36,10 @@ public final class PatternBudgets {
       .executor(Runnable::run).build();
 
   public PatternBudgets(Topology topology) {
-    this(id -> Optional.ofNullable(topology.table(id)).map(Table::tenant).orElse(0),
+    this(
+        id -> Tenant.isServerScope(id)
+            ? Tenant.ofServerScope(id)
+            : Optional.ofNullable(topology.table(id)).map(Table::tenant).orElse(0),
         () -> System.nanoTime() / 1_000_000);
   }
 

@@ -92,7 +92,8 @@ class SortedSetDifferentialTest {
     }
     calls.addAll(List.of(Call.of("ZREMRANGEBYLEX", "z", "[m001", "[m002"),
         Call.of("ZREMRANGEBYLEX", "z", "(m100", "(m600"), Call.of("ZRANGE", "z", "0", "-1")));
-    try (Target judge = new RespTarget("127.0.0.1", redis.port()); Target disk = new StoreTarget(handlers, data)) {
+    try (Target judge = new RespTarget("127.0.0.1", redis.port());
+        Target disk = new StoreTarget(handlers, data)) {
       assertThat(disk.run(2, calls)).containsExactlyElementsOf(judge.run(2, calls));
     }
   }

@@ -64,14 +64,16 @@ class ConsumerTimesTest extends SlotFixture {
     run(READ);
     now.addAndGet(0x100);
     run(READ);
-    assertThat(consumerRows()).containsExactly(ROW + "00000000000f4340" + "0000000000000001" + ENTRY_ID + "63");
+    assertThat(consumerRows())
+        .containsExactly(ROW + "00000000000f4340" + "0000000000000001" + ENTRY_ID + "63");
     assertConsumer(1, 0, 0);
 
     store.followFeatureLevel(() -> FeatureLevel.SAFEGUARDS);
     now.addAndGet(0x100);
     run(READ);
     assertThat(consumerRows())
-        .containsExactly(ROW + "00000000000f4440" + "8000000000000001" + ENTRY_ID + "00000000000f4340" + "63");
+        .containsExactly(
+            ROW + "00000000000f4440" + "8000000000000001" + ENTRY_ID + "00000000000f4340" + "63");
     assertConsumer(1, 0, 0x100);
   }
 }

@@ -6,6 +6,8 @@ final class Call extends Expr {
   /** Nil: it is no method. */
   private final Object method;
   final Expr[] args;
+  /** It is a statement, so nobody sees its results. */
+  boolean isStatement;
 
   Call(int line, Expr target, Object method, Expr[] args) {
     super(line, Math.max(target.depth, deepest(args)) + 1);
@@ -49,6 +51,7 @@ final class Call extends Expr {
     frame.currentLine = line;
     state.tick();
     state.hold(values);
+    state.discardsResult = isStatement;
     Object[] result = Operations.call(state, function, values, describe());
     state.letGoTo(holds);
     return result;
@@ -75,6 +78,7 @@ final class Call extends Expr {
       frame.result = values;
     } else {
       state.hold(values);
+      state.discardsResult = false;
       frame.result = Operations.call(state, function, values, describe());
     }
     state.letGoTo(holds);

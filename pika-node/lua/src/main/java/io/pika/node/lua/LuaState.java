@@ -48,6 +48,7 @@ public final class LuaState {
   private final IdentityHashMap<Object, Integer> addressOf = new IdentityHashMap<>();
   private final Map<Class<?>, Object> own = new HashMap<>();
   private final LuaRandom random = new LuaRandom();
+  boolean discardsResult;
 
   /**
    * What a script may use.
@@ -381,5 +382,10 @@ public final class LuaState {
       addressOf.put(value, number);
     }
     return "0x" + String.format("%012x", 0x7f0000000000L + number * 64L);
+  }
+
+  /** For a built-in function: whether the call that has reached it is a statement. */
+  public boolean discardsResult() {
+    return discardsResult;
   }
 }

@@ -16,6 +16,7 @@ final class Statements {
 
     CallStat(Call call) {
       this.call = call;
+      call.isStatement = true;
     }
 
     @Override

@@ -91,7 +91,8 @@ final class RedisLibrary {
     }
     Reply reply;
     try {
-      reply = host.run(Request.of(words));
+      reply = host.run(Request.of(words),
+          state.discardsResult() ? ScriptHost.Result.DISCARDED : ScriptHost.Result.USED);
     } catch (ScriptHost.NotAllowed refused) {
       return failed(state, refused.text(), raises, true);
     }

@@ -12,6 +12,16 @@ public interface ScriptHost {
    */
   Reply run(Request request) throws NotAllowed;
 
+  /** Whether the script looks at a command's reply. */
+  enum Result {
+    USED, DISCARDED
+  }
+
+  /** The same. A reply that is discarded need only tell whether the command failed. */
+  default Reply run(Request request, Result result) throws NotAllowed {
+    return run(request);
+  }
+
   /** Whether there is such a command, as redis.acl_check_cmd asks. */
   boolean isKnown(Request request);
 

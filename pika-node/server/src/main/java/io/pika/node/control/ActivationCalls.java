@@ -3,14 +3,20 @@ package io.pika.node.control;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.core.rpc.CreateDatabaseRequest;
 import io.pika.core.rpc.Seen;
+import io.pika.core.rpc.StoredBytesReply;
+import io.pika.core.rpc.StoredBytesRequest;
+import io.pika.core.rpc.SwapDatabasesReply;
+import io.pika.core.rpc.SwapDatabasesRequest;
 import io.pika.core.rpc.WakeTableReply;
 import io.pika.core.rpc.WakeTableRequest;
+import io.pika.node.server.spi.ManagerDatabases;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /** The manager calls that wake and suspend serverless tables. None blocks; callers keep at most one of a kind in flight per table. */
-public final class ActivationCalls {
+public final class ActivationCalls implements ManagerDatabases {
   private interface Call<T> {
     T make(NodeIdentity self) throws ManagerRefusal, ManagerUnreachable;
   }
@@ -30,8 +36,23 @@ public final class ActivationCalls {
         .setNodeId(self.nodeId()).setTable(table).build()));
   }
 
-  /** Yields the manager's refusal, or an empty string. */
-  public CompletableFuture<String> createDatabase(int tenant, int database) {
+  @Override
+  public CompletableFuture<SwapDatabasesReply> swap(int tenant, int first, int second, String requestId) {
+    return start(self -> manager.swapDatabases(
+        SwapDatabasesRequest.newBuilder().setClusterId(self.clusterId()).setNodeId(self.nodeId())
+            .setSeen(seen.get()).setTenant(tenant).setFirst(first).setSecond(second).setRequestId(requestId)
+            .build()));
+  }
+
+  @Override
+  public CompletableFuture<StoredBytesReply> storedBytes(List<Integer> tables) {
+    return start(self -> manager
+        .storedBytes(StoredBytesRequest.newBuilder().setClusterId(self.clusterId()).setNodeId(self.nodeId())
+            .addAllTables(tables).build()));
+  }
+
+  @Override
+  public CompletableFuture<String> create(int tenant, int database) {
     return start(
         self -> manager.createDatabase(CreateDatabaseRequest.newBuilder().setClusterId(self.clusterId())
             .setNodeId(self.nodeId()).setSeen(seen.get()).setTenant(tenant).setDatabase(database).build())

@@ -5,6 +5,7 @@ import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.AttachmentSet;
+import io.pika.core.model.Tenant;
 import io.pika.core.rpc.ChangeAttachmentsReply;
 import io.pika.core.rpc.ChangeAttachmentsRequest;
 import io.pika.core.rpc.Seen;
@@ -118,7 +119,7 @@ final class ManagerAttachments implements Attachments {
     try {
       while (topology.attachments(table, kind).version() < version) {
         long left = end - nanoTime.getAsLong();
-        if (left <= 0 || topology.table(table) == null) {
+        if (left <= 0 || (topology.table(table) == null && !Tenant.isServerScope(table))) {
           return false;
         }
         changed.await(Math.min(left, TimeUnit.SECONDS.toNanos(1)), TimeUnit.NANOSECONDS);

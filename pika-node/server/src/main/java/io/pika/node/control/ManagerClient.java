@@ -30,6 +30,10 @@ import io.pika.core.rpc.NodeWord;
 import io.pika.core.rpc.Order;
 import io.pika.core.rpc.RegisterReply;
 import io.pika.core.rpc.RegisterRequest;
+import io.pika.core.rpc.StoredBytesReply;
+import io.pika.core.rpc.StoredBytesRequest;
+import io.pika.core.rpc.SwapDatabasesReply;
+import io.pika.core.rpc.SwapDatabasesRequest;
 import io.pika.core.rpc.TopologyUpdate;
 import io.pika.core.rpc.TopologyVersionRequest;
 import io.pika.core.rpc.WakeTableReply;
@@ -173,6 +177,14 @@ public final class ManagerClient implements AutoCloseable {
 
   WakeTableReply wake(WakeTableRequest request) throws ManagerRefusal, ManagerUnreachable {
     return call(channel -> stub(channel).wakeTable(request));
+  }
+
+  SwapDatabasesReply swapDatabases(SwapDatabasesRequest request) throws ManagerRefusal, ManagerUnreachable {
+    return call(channel -> stub(channel).swapDatabases(request));
+  }
+
+  StoredBytesReply storedBytes(StoredBytesRequest request) throws ManagerRefusal, ManagerUnreachable {
+    return call(channel -> stub(channel).getStoredBytes(request));
   }
 
   CreateDatabaseReply createDatabase(CreateDatabaseRequest request)

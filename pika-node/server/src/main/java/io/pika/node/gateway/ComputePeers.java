@@ -5,6 +5,7 @@ import io.pika.core.grpc.RefusalCounters;
 import io.pika.core.grpc.RefusalCounters.Reason;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
+import io.pika.node.coordinator.transport.CrossTableRelay;
 import io.pika.node.coordinator.transport.Relay;
 import io.pika.node.coordinator.transport.TransactionFrames;
 import io.pika.proxy.peer.PeerRequest;
@@ -29,14 +30,17 @@ public final class ComputePeers implements PeerService {
 
   private final PeerService service;
   private final Relay relay;
+  private final CrossTableRelay across;
   private final Topology topology;
   private final PeerTimer timer;
   private final RefusalCounters refusals;
 
   private record Pending(PeerRequest request, Answer answer, long lastCheck) {}
 
-  public ComputePeers(PeerService service, Relay relay, Topology topology, PeerTimer timer,
+  public ComputePeers(PeerService service, Relay relay, CrossTableRelay across, Topology topology,
+      PeerTimer timer,
       RefusalCounters refusals) {
+    this.across = across;
     this.service = service;
     this.relay = relay;
     this.topology = topology;
@@ -72,7 +76,8 @@ public final class ComputePeers implements PeerService {
     @Override
     public void request(PeerRequest request, Answer answer) {
       Pending next = new Pending(request, answer, checks + MAX_CHECKS);
-      if (isPublish(request.command()) || TransactionFrames.isStep(request.command())) {
+      if (isPublish(request.command()) || TransactionFrames.isStep(request.command())
+          || TransactionFrames.isAcross(request.command())) {
         pending.add(next);
       } else {
         refuse(next);
@@ -99,6 +104,8 @@ public final class ComputePeers implements PeerService {
     private void admit(Pending allowed) {
       if (TransactionFrames.isStep(allowed.request().command())) {
         relay.forward(allowed.request(), allowed.answer());
+      } else if (TransactionFrames.isAcross(allowed.request().command())) {
+        across.forward(allowed.request(), allowed.answer());
       } else {
         session.request(allowed.request(), allowed.answer());
       }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What INFO asks of a table's leaders. The answers are arrays of numbers. A probe is not activity. The names are sent between nodes. */
 public enum KeyCountProbe {
-  /** Keys, hits, misses and expired keys. */
+  /** Keys, hits, misses, expired keys and evicted keys. */
   COUNTERS,
   /** Keys with a TTL, and the sum of their TTLs in seconds. */
   EXPIRING,

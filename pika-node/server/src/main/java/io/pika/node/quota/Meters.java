@@ -157,6 +157,12 @@ public final class Meters implements StorageMeter, MeterBinder {
   }
 
   @Override
+  public long evictAtBytes(int id) {
+    Table table = topology.table(id);
+    return table == null ? 0 : topology.evictAtBytes(table);
+  }
+
+  @Override
   public void stored(int table, long bytes) {
     storedBytes.put(table, bytes);
   }

@@ -18,6 +18,7 @@ import io.pika.node.server.auth.TableAccess;
 import io.pika.node.server.auth.TableUsers;
 import io.pika.node.server.connection.ClientConnections;
 import io.pika.node.server.connection.ConnectionGuard;
+import io.pika.node.server.connection.ProxyProtocol;
 import io.pika.node.server.handler.LoginCommands;
 import io.pika.node.server.handler.RegionLogins;
 import io.pika.node.server.handler.SessionMoves;
@@ -34,6 +35,8 @@ final class ClientAccess implements MeterBinder {
   final ConnectionQuotas quotas;
   final ClientConnections connections;
   final Relays relays;
+  final ProxyProtocol balancers;
+  final Databases databases;
   private final ConnectionGuard guard;
   private final PasswordChecks passwords;
   private final SessionMoves moves;
@@ -45,10 +48,13 @@ final class ClientAccess implements MeterBinder {
     quotas = new ConnectionQuotas(parts.topology());
     guard = new ConnectionGuard(parts.settings(), clock);
     connections = new ClientConnections(parts.settings().get(NodeSettings.MAXCLIENTS), guard, quotas,
+        parts.topology(),
         parts.nanoTime());
     passwords = new PasswordChecks(parts.random(), hashing, clock);
     moves = new SessionMoves(tables, quotas, guard, subscriptions);
     relays = new Relays(parts.topology(), parts.transport(), parts.settings());
+    balancers = new ProxyProtocol(
+        NodeSettings.networks(parts.settings().get(NodeSettings.PROXY_PROTOCOL_FROM)));
     LoginChecks logins = new LoginChecks(passwords, parts.topology(), parts.barrier(),
         () -> parts.settings().get(NodeSettings.REQUEST_TIMEOUT));
     login = new LoginCommands(tables, users, logins, statistics, moves, log,
@@ -57,14 +63,16 @@ final class ClientAccess implements MeterBinder {
       statistics.commandsDenied.increment();
       log.denied(session, request, denial);
     };
+    databases = new Databases(tables, quotas, parts.databases(), parts.wakeTimeout(), clock);
     checks = new CommandChecks(tables, users, denials, new ClientGate(parts.self(), parts.topology()),
-        new Databases(tables, quotas, parts.databases(), parts.wakeTimeout(), clock));
+        databases);
   }
 
   @Override
   public void bindTo(MeterRegistry registry) {
     guard.bindTo(registry);
     relays.bindTo(registry);
+    balancers.bindTo(registry);
     FunctionCounter.builder("pika.connections.over.quota", moves, SessionMoves::overQuota)
         .description("Connections closed by the connection limit of a table or tenant").register(registry);
     FunctionCounter.builder("pika.logins.throttled", login, LoginCommands::throttled)

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.core.model.Table;
 import io.pika.node.coordinator.Coordinator;
 import io.pika.node.coordinator.Environment;
+import io.pika.node.coordinator.KeyTransfers;
 import io.pika.node.coordinator.Procedure;
 import io.pika.node.coordinator.Recovery;
 import io.pika.node.coordinator.RecoveryLoop;
@@ -12,6 +13,7 @@ import io.pika.node.coordinator.RequestBudget;
 import io.pika.node.coordinator.RunLength;
 import io.pika.node.coordinator.Submission;
 import io.pika.node.coordinator.TransactionStats;
+import io.pika.node.coordinator.transport.CrossTableRelay;
 import io.pika.node.coordinator.transport.ForwardedTransactions;
 import io.pika.node.coordinator.transport.NodeTransport;
 import io.pika.node.coordinator.transport.Relay;
@@ -29,6 +31,7 @@ import io.pika.node.server.spi.ServerParts;
 import io.pika.node.server.stats.Statistics;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.transaction.keyspace.TransactionMemory;
+import io.pika.proxy.activation.Activator;
 import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -57,6 +60,7 @@ final class CrossSlotTransactions implements AutoCloseable {
   private final WorkerShares shares;
   private final Relay relay;
   private final Coordinator coordinator;
+  private final KeyTransfers transfers;
   private final List<RecoveryLoop> recovery;
   private final Workers shortRuns = new Workers("transactions", THREADS, MAX_WAITING);
   private final Workers tenantRuns = new Workers("tenant-transactions", TENANT_THREADS, MAX_WAITING);
@@ -78,8 +82,9 @@ final class CrossSlotTransactions implements AutoCloseable {
     Environment node = new Environment(parts.self(), parts.topology(),
         new NodeTransport(parts.self(), this::runLocally, parts.upstream(), relay), parts.timer(),
         parts.clock(), stats);
-    this.coordinator = new Coordinator(node, this::offer,
-        new TransactionMemory(Runtime.getRuntime().maxMemory() / HEAP_SHARE), parts.random().nextLong());
+    TransactionMemory memory = new TransactionMemory(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+    this.coordinator = new Coordinator(node, this::offer, memory, parts.random().nextLong());
+    this.transfers = new KeyTransfers(node, memory, parts.random().nextLong());
     this.recovery = parts.engine().executor().stream()
         .map(executor -> new RecoveryLoop(new UnfinishedTransactions(executor), new Recovery(node))).toList();
   }
@@ -160,6 +165,15 @@ final class CrossSlotTransactions implements AutoCloseable {
   PeerService around(PeerService service) {
     return new ForwardedTransactions(service, parts.leadership(), this::runLocally, this::coordinateForwarded,
         relay);
+  }
+
+  KeyTransfers transfers() {
+    return transfers;
+  }
+
+  CrossTableRelay crossTableRelay(Activator activator) {
+    return new CrossTableRelay(parts.topology(), relay, table -> activator.hold(table, _ -> {}),
+        () -> parts.barrier().await(parts.settings().get(NodeSettings.REQUEST_TIMEOUT)));
   }
 
   MeterBinder metrics() {

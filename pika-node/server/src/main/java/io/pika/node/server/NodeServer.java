@@ -7,6 +7,7 @@ import io.pika.core.bytes.Bytes;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.Table;
+import io.pika.core.model.Tenant;
 import io.pika.core.rpc.Load;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.TopologyChange;
@@ -18,10 +19,13 @@ import io.pika.node.command.script.ScriptTable;
 import io.pika.node.command.script.Scripts;
 import io.pika.node.control.Questions;
 import io.pika.node.control.lease.PeerLeaseGrants;
+import io.pika.node.coordinator.transport.CrossTableRelay;
 import io.pika.node.copy.CopyThrottle;
+import io.pika.node.engine.eviction.Evictor;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.executor.Workers;
 import io.pika.node.engine.scan.RangeExecutor;
+import io.pika.node.gateway.ExpiryEventWakes;
 import io.pika.node.gateway.GatewayMetrics;
 import io.pika.node.gateway.KeyCountProbe;
 import io.pika.node.gateway.discovery.ClusterView;
@@ -30,8 +34,10 @@ import io.pika.node.isolation.WorkerShares;
 import io.pika.node.notification.event.CountedReads;
 import io.pika.node.notification.event.EventSettings;
 import io.pika.node.notification.event.KeyEvents;
+import io.pika.node.notification.monitor.Monitors;
 import io.pika.node.notification.pubsub.OtherNodes;
 import io.pika.node.notification.pubsub.PubSub;
+import io.pika.node.quota.EvictionRules;
 import io.pika.node.quota.Meters;
 import io.pika.node.quota.UsageReporter;
 import io.pika.node.script.ScriptRunner;
@@ -46,6 +52,7 @@ import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.ClientConnections;
 import io.pika.node.server.connection.ClientServer;
 import io.pika.node.server.connection.ClientTls;
+import io.pika.node.server.connection.DatabaseTransfers;
 import io.pika.node.server.connection.Dispatcher;
 import io.pika.node.server.connection.EventLoopBatcher;
 import io.pika.node.server.connection.InputBudget;
@@ -53,8 +60,10 @@ import io.pika.node.server.connection.Observers;
 import io.pika.node.server.connection.OutputBudget;
 import io.pika.node.server.connection.PendingReply;
 import io.pika.node.server.connection.ServerContext;
+import io.pika.node.server.connection.TableSwitches;
 import io.pika.node.server.connection.Transactions;
 import io.pika.node.server.connection.UserChanges;
+import io.pika.node.server.connection.WakeOrder;
 import io.pika.node.server.handler.AclCommands;
 import io.pika.node.server.handler.ClientCommands;
 import io.pika.node.server.handler.CommandCommands;
@@ -72,6 +81,7 @@ import io.pika.node.server.handler.ScriptingCommands;
 import io.pika.node.server.handler.SlotHashCommand;
 import io.pika.node.server.handler.SlowLogCommands;
 import io.pika.node.server.handler.SyncCommands;
+import io.pika.node.server.handler.TableConfig;
 import io.pika.node.server.handler.WaitAofCommand;
 import io.pika.node.server.local.CommandBatch;
 import io.pika.node.server.local.EventLoopFastPath;
@@ -80,6 +90,7 @@ import io.pika.node.server.local.LocalBlockedRequests;
 import io.pika.node.server.local.LocalWork;
 import io.pika.node.server.local.RangeCommands;
 import io.pika.node.server.local.RangeRunner;
+import io.pika.node.server.local.ScriptAudience;
 import io.pika.node.server.local.ScriptOwners;
 import io.pika.node.server.local.SlotJobs;
 import io.pika.node.server.local.TableLibraries;
@@ -116,6 +127,8 @@ import io.pika.proxy.routing.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -167,6 +180,9 @@ public final class NodeServer implements AutoCloseable {
   private final ClientServer clients;
   private final LoadMeter load;
   private final Meters meters;
+  /** One, unless the node has no store. */
+  private final List<Evictor> evictors = new ArrayList<>();
+  private final ExpiryEventWakes expiryWakes;
   private final RequestTimes requestTimes;
 
   public NodeServer(ServerParts parts) {
@@ -186,15 +202,15 @@ public final class NodeServer implements AutoCloseable {
         accessLog);
     this.connections = admission.connections;
     this.userChanges = new UserChanges(connections, users);
-    this.eventSettings = new EventSettings(settings, parts.topology(), parts.attachments(),
+    this.eventSettings = new EventSettings(settings, parts.topology(),
         on -> parts.engine().store().ifPresent(store -> store.tellExpired(on)));
     this.keyEvents = new KeyEvents(pubSub, eventSettings);
     ScriptRunner runner = scriptRunner(settings);
     this.libraries = new TableLibraries(parts.topology(), runner.libraries());
-    this.scriptCache = new ScriptCache(new ScriptOwners(parts.topology(), connections::tables),
+    this.scriptCache = new ScriptCache(new ScriptOwners(parts.topology(), connections::scopes),
         Runtime.getRuntime().maxMemory());
     Scripts scripts = new Scripts(scriptCache, runner, this::slots, libraries,
-        new ScriptAuthorizer(users, accessLog, statistics));
+        new ScriptAuthorizer(users, accessLog, statistics), new ScriptAudience(pubSub, this::monitors));
     this.scripting = scriptingCommands(runner);
     this.longReplies = new LongReplies(() -> settings.get(NodeSettings.LONG_REPLY_BYTES), pools.pieces);
     this.jobs = new SlotJobs(CommandHandlers
@@ -232,7 +248,9 @@ public final class NodeServer implements AutoCloseable {
         ServerLimits.limits(settings),
         parts.clock(), parts.nanoTime(), parts.timer());
     this.clients = new ClientServer(parts.transport().group(), context,
-        settings.get(NodeSettings.TENANT_DOMAIN), admission.relays);
+        settings.get(NodeSettings.TENANT_DOMAIN), admission.relays, admission.balancers);
+    this.expiryWakes = new ExpiryEventWakes(parts.topology(), pubSub.subscriptions(),
+        eventSettings::publishesExpiry, activator, parts.clock());
     this.load = new LoadMeter(statistics, parts.nanoTime());
     this.requestTimes = new RequestTimes(statistics.node());
     follow(settings, budget);
@@ -244,7 +262,7 @@ public final class NodeServer implements AutoCloseable {
     return new ScriptingCommands(new ScriptTable(scriptCache), scriptCache,
         new FunctionCommands(libraries, runner.libraries(), parts.attachments(), runner.running()),
         runner.running(),
-        otherNodes(parts), pools.functions);
+        otherNodes(parts), pools.functions, parts.topology());
   }
 
   private static OtherNodes otherNodes(ServerParts parts) {
@@ -257,6 +275,14 @@ public final class NodeServer implements AutoCloseable {
         new ScriptRunner.Bounds(() -> settings.get(NodeSettings.LUA_TIME_LIMIT),
             () -> settings.get(NodeSettings.LUA_MEMORY_LIMIT)),
         parts.nanoTime());
+  }
+
+  private Monitors monitors() {
+    return observers.monitors();
+  }
+
+  public CrossTableRelay crossTableRelay() {
+    return crossSlot.crossTableRelay(activator);
   }
 
   private Router router() {
@@ -272,13 +298,18 @@ public final class NodeServer implements AutoCloseable {
     jobs.handlers().aroundReads(CountedReads.in(executor.store()));
     executor.store().followFeatureLevel(() -> parts.topology().config().featureLevel());
     executor.listen(this::tell);
-    executor.locks().configure(this::mayBeSharded, () -> TimeUnit.MILLISECONDS.toNanos(parts.timer().nowMs()),
+    Evictor evictor = new Evictor(executor, parts.clock());
+    evictors.add(evictor);
+    EvictionRules.follow(parts.self(), parts.topology(), evictor);
+    executor.locks().configure(this::mayHoldTransactions,
+        () -> TimeUnit.MILLISECONDS.toNanos(parts.timer().nowMs()),
         parts.timer()::extensionMs);
   }
 
-  private boolean mayBeSharded(int table) {
+  /** A tenant's table can hold a prepared MOVE with any number of slots. */
+  private boolean mayHoldTransactions(int table) {
     Table known = parts.topology().table(table);
-    return known == null || known.slots() > 1;
+    return known == null || known.slots() > 1 || known.tenant() != Tenant.DEFAULT_ID;
   }
 
   private TableSlots slots(int table) {
@@ -306,17 +337,24 @@ public final class NodeServer implements AutoCloseable {
     TableAccess access = admission.tables;
     LoginCommands login = admission.login;
     CommandChecks checks = admission.checks;
-    ConnectionCommands basics = new ConnectionCommands(parts.clock(), router);
-    InfoReport info = new InfoSections(parts, statistics, connections, pubSub.subscriptions())
+    ConnectionCommands basics = new ConnectionCommands(parts.clock(), router, parts.topology());
+    TableConfig config = new TableConfig(parts.topology(), parts.attachments(), eventSettings);
+    DatabaseTransfers transfers = new DatabaseTransfers(parts, access, admission.databases, activator,
+        crossSlot.transfers());
+    InfoReport info = new InfoSections(parts, statistics, connections, pubSub.subscriptions(), config,
+        scriptCache)
         .report(keyCounts, keyCountsByType, access);
     jobs.handlers().onNested(Command.INFO, info::inScript);
     SaveCommands saves = new SaveCommands(parts.topology(), parts.attachments(), pools.users);
     KeyRouter keys = new KeyRouter(parts.topology(), router, copyReads, scripting, scripts, pools.functions);
     Transactions transactions = new Transactions(access, keys, checks::refusalAtExec);
     Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics,
-        new DatabaseCommands(access, router, keys),
+        new DatabaseCommands(access, router, keys, transfers),
         transactions, blocking(), pubSub::isBusy, eventSettings::isOn, observers,
-        replicas.router());
+        replicas.router(),
+        new TableSwitches(parts.topology(), admission.quotas, pubSub.subscriptions(), observers),
+        new WakeOrder(activator, parts.timer()));
+    dispatcher.on(Command.MOVE, transfers::move).on(Command.SWAPDB, transfers::swap);
     dispatcher.on(Command.MULTI, transactions::multi).on(Command.DISCARD, transactions::discard)
         .on(Command.WATCH, WatchCommand.handler(router)).on(Command.UNWATCH, transactions::unwatch)
         .on(Command.EXEC,
@@ -325,7 +363,7 @@ public final class NodeServer implements AutoCloseable {
         .on(Command.RESET, login::reset).on(Command.PING, basics::ping).on(Command.ECHO, basics::echo)
         .on(Command.QUIT, basics::quit)
         .on(Command.READONLY, basics::readOnly).on(Command.READWRITE, basics::readWrite)
-        .on(Command.TIME, basics::time).on(Command.WAIT, basics::wait)
+        .on(Command.TIME, basics::time).on(Command.LOLWUT, basics::lolwut).on(Command.WAIT, basics::wait)
         .on(Command.WAITAOF, new WaitAofCommand(parts, router, ranges)::run)
         .on(Command.SCANDB, keyCountsByType::run)
         .on(Command.SLOTSHASHKEY, new SlotHashCommand(access)::run)
@@ -334,7 +372,7 @@ public final class NodeServer implements AutoCloseable {
         .on(Command.REPLCONF, sync::configure).on(Command.SYNC, sync::sync)
         .on(Command.ROLE, (_, _, reply) -> reply.complete(ClusterView.ROLE))
         .on(Command.CONFIG,
-            new ConfigCommands(parts.settings(), statistics, keyCounts, eventSettings, pools.users)::run)
+            new ConfigCommands(parts.settings(), statistics, keyCounts, config, pools.users)::run)
         .on(Command.ACL,
             new AclCommands(users, access, parts.attachments(), pools.users, accessLog, parts.random())::run)
         .on(Command.COMMAND, CommandCommands::run).on(Command.INFO, info::run)
@@ -366,7 +404,8 @@ public final class NodeServer implements AutoCloseable {
         activator);
     return new BlockingDispatcher(waits,
         new CrossSlotWaits(parts.topology(), waits::begin, router::coordinate,
-            parts.transport().group().next()));
+            parts.transport().group().next()),
+        parts.nanoTime());
   }
 
   /** Nodes at feature level 1 may not know the probes, so only keys are counted there. */
@@ -398,6 +437,7 @@ public final class NodeServer implements AutoCloseable {
     recheckWaiting();
     userChanges.topologyChanged(change);
     change.removedTables().forEach(this::forget);
+    change.removedTenants().forEach(tenant -> forget(Tenant.serverScope(tenant)));
     if (change.snapshot() || !change.tables().isEmpty() || !change.removedTables().isEmpty()
         || !change.tenants().isEmpty()) {
       clients.checkSubscribers();
@@ -412,12 +452,15 @@ public final class NodeServer implements AutoCloseable {
   private void forget(int table) {
     statistics.forget(table);
     slowLog.forget(table);
-    accessLog.reset(table);
     keyCounts.forget(table);
     keyCountsByType.forget(table);
     libraries.forget(table);
-    scriptCache.clear(table);
     pauses.resume(table);
+    // The table that replaced this one in a restore has its id as its scope.
+    if (parts.topology().inScope(table) == null) {
+      accessLog.reset(table);
+      scriptCache.clear(table);
+    }
   }
 
   /** What other nodes ask for. */
@@ -452,6 +495,7 @@ public final class NodeServer implements AutoCloseable {
     clients.keepSweeping(parts.timer(), () -> {
       parts.engine().store().ifPresent(this::closeUnreadSnapshots);
       observers.tick();
+      expiryWakes.tick();
     });
   }
 
@@ -519,10 +563,11 @@ public final class NodeServer implements AutoCloseable {
     return sync.metrics();
   }
 
-  /** Of the limits on clients: logins, connections and loaded scripts. */
+  /** Of the limits on clients: logins, connections, loaded scripts and eviction. */
   public MeterBinder accessMetrics() {
     return registry -> {
       admission.bindTo(registry);
+      evictors.forEach(evictor -> evictor.bindTo(registry));
       new ScriptMetrics(scriptCache).bindTo(registry);
     };
   }
@@ -540,7 +585,10 @@ public final class NodeServer implements AutoCloseable {
   }
 
   public MeterBinder gatewayMetrics() {
-    return new GatewayMetrics(activator, router.stats());
+    return registry -> {
+      new GatewayMetrics(activator, router.stats()).bindTo(registry);
+      expiryWakes.bindTo(registry);
+    };
   }
 
   /** What people can ask. */
@@ -585,6 +633,7 @@ public final class NodeServer implements AutoCloseable {
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }
+    evictors.forEach(Evictor::close);
     sync.close();
     crossSlot.close();
     parts.engine().executor().ifPresent(executor -> executor.locks().stop());

@@ -1,6 +1,7 @@
 package io.pika.node.settings;
 
 import io.pika.core.model.NodeProfile;
+import io.pika.core.net.Cidr;
 import io.pika.core.settings.HostPort;
 import io.pika.core.settings.NodeMemory;
 import io.pika.core.settings.Setting;
@@ -8,6 +9,7 @@ import io.pika.core.settings.SettingsSpec;
 import io.pika.node.log.FsyncMode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 
 /** Every setting of a node, in the order of etc/pika-node.yaml. Names are Redis's where Redis has the thing. */
@@ -34,6 +36,9 @@ public final class NodeSettings {
       "Domain of tenant endpoints: with example.com, the TLS server name acme.example.com selects tenant acme.")
       .check(domain -> domain.matches("([A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)*)?"),
           "a DNS name without a wildcard");
+  public static final Setting<String> PROXY_PROTOCOL_FROM = Setting.string("proxy-protocol-from", "",
+      "Networks of load balancers, separated by spaces or commas. Their connections must begin with a PROXY protocol header, which names the client.")
+      .check(NodeSettings::areNetworks, "addresses or networks such as 10.0.0.0/24");
   public static final Setting<Path> REGION_SECRET_FILE = Setting.path("region-secret-file", "",
       "File with the secret that the gateways of all regions share. Without it, the node neither opens nor accepts relays.");
   public static final Setting<Path> REGION_CA_FILE = Setting.path("region-ca-file", "",
@@ -245,7 +250,7 @@ public final class NodeSettings {
       "Log as plain text, or as one JSON object per line.");
 
   public static final SettingsSpec SPEC = SettingsSpec.of("pika-node", DIR, NAME, ROLES, BIND, PORT, TLS_PORT,
-      TLS_BIND, TENANT_DOMAIN, REGION_SECRET_FILE, REGION_CA_FILE,
+      TLS_BIND, TENANT_DOMAIN, PROXY_PROTOCOL_FROM, REGION_SECRET_FILE, REGION_CA_FILE,
       TLS_CERT_FILE, TLS_KEY_FILE, PEER_BIND, PEER_PORT, SERVICE_PORT, RAFT_PORT,
       ADMIN_BIND, ADMIN_PORT, ADVERTISE_HOST, ZONE, HOST_LABEL, REVISION, MANAGER, MANAGER_CA_FILE,
       CLUSTER_SECRET_FILE,
@@ -278,4 +283,18 @@ public final class NodeSettings {
   }
 
   private NodeSettings() {}
+
+  /** The value of {@link #PROXY_PROTOCOL_FROM}. */
+  public static List<Cidr> networks(String text) {
+    return Arrays.stream(text.split("[\\s,]+")).filter(word -> !word.isEmpty()).map(Cidr::parse).toList();
+  }
+
+  private static boolean areNetworks(String text) {
+    try {
+      networks(text);
+      return true;
+    } catch (IllegalArgumentException malformed) {
+      return false;
+    }
+  }
 }

@@ -31,7 +31,8 @@ class BlockedGroupReadTest {
     slot.engine.missPercent = 0;
     slot.call("XGROUP CREATE s g 0 MKSTREAM");
     Request request = RemoteSlot.request("XREADGROUP GROUP g worker BLOCK 0 STREAMS s >");
-    read = new Block(Bytes.of("ticket"), request, Objects.requireNonNull(slot.jobs.handlers().findWaiting(request)));
+    read = new Block(Bytes.of("ticket"), request,
+        Objects.requireNonNull(slot.jobs.handlers().findWaiting(request)));
   }
 
   @AfterEach
@@ -77,5 +78,23 @@ class BlockedGroupReadTest {
 
     slot.call("EXPIRE s 1000");
     assertThat(slot.executor.oneSlot().ifBlocked(RemoteSlot.TABLE, 0, read)).isNull();
+  }
+
+  @Test
+  void itFailsWhenTheStreamExpires() {
+    slot.call("PEXPIRE s 1000");
+    CompletableFuture<Reply> reply = block(null);
+    slot.bench.bench.nowMs += 1000;
+    slot.executor.oneSlot().run(RemoteSlot.TABLE, 0, slot.bench.epoch, (batch, _) -> batch.expireDue(1));
+
+    assertThat(EngineBench.text(reply.join())).startsWith("-NOGROUP No such key 's'");
+  }
+
+  @Test
+  void itFailsWhenATransactionFlushesTheTable() {
+    CompletableFuture<Reply> reply = block(null);
+    slot.call(RemoteSlot.transaction(List.of("FLUSHDB", "SET other 1")));
+
+    assertThat(EngineBench.text(reply.join())).startsWith("-NOGROUP No such key 's'");
   }
 }

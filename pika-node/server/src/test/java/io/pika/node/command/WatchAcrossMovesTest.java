@@ -185,6 +185,7 @@ class WatchAcrossMovesTest {
         (batch, _) -> Objects.requireNonNull(new InternalKeys(batch, RemoteSlot.TABLE, 0)
             .get(new byte[]{InternalKeys.PREFIX, InternalKeys.WATCHES})));
     assertThat(HexFormat.of().formatHex(row)).isEqualTo(
-        "01" + "0000000000000002" + "0000000000000000" + "af63dc4c8601ec8c0000000000000001" + "0000001122334455");
+        "01" + "0000000000000002" + "0000000000000000" + "af63dc4c8601ec8c0000000000000001"
+            + "0000001122334455");
   }
 }

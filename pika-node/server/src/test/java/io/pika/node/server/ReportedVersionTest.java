@@ -106,7 +106,8 @@ class ReportedVersionTest {
       for (long seed = SEED; seed < SEED + PROGRAMS; seed++) {
         Program drawn = CurrentGrammars.consumerGroups().program(seed);
         assertThat(differential.check(
-            new Program(seed, drawn.protocol(), Stream.concat(setup.stream(), drawn.calls().stream()).toList())))
+            new Program(seed, drawn.protocol(),
+                Stream.concat(setup.stream(), drawn.calls().stream()).toList())))
             .isEmpty();
       }
     }
@@ -163,7 +164,7 @@ class ReportedVersionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"DEL s", "SET s x", "RENAME s other", "XGROUP DESTROY s g"})
+  @ValueSource(strings = {"DEL s", "SET s x", "RENAME s other", "XGROUP DESTROY s g", "FLUSHDB", "FLUSHALL"})
   void aBlockedGroupReadFailsAsInRedis(String change) throws IOException {
     dialogue("XGROUP CREATE s g $ MKSTREAM");
     try (RespConnection ourReader = node.connect(); RespConnection theirReader = redis.connect()) {
@@ -172,7 +173,8 @@ class ReportedVersionTest {
         reader.flush();
       }
       for (RespConnection writer : List.of(ours, theirs)) {
-        await().pollInSameThread().until(() -> writer.call("XINFO", "CONSUMERS", "s", "g").items().size() == 1);
+        await().pollInSameThread()
+            .until(() -> writer.call("XINFO", "CONSUMERS", "s", "g").items().size() == 1);
       }
       dialogue(change);
 
@@ -201,6 +203,7 @@ class ReportedVersionTest {
           "XREADGROUP GROUP g c STREAMS s >", "XCLAIM s g d 0 1-1", "XAUTOCLAIM s g e 0 0", "XACK s g 1-1",
           "XGROUP setid s g 0", "XGROUP DELCONSUMER s g a", "XGROUP DELCONSUMER s g a", "XGROUP DESTROY s g",
           "XGROUP DESTROY s g", "GEOADD places 1 1 a", "GEORADIUS places 1 1 1 km STORE near", "RPUSH list x",
+          "XADD s MAXLEN 2 2-1 f v", "XADD s MAXLEN 2 3-1 f v", "XADD empty MAXLEN 0 1-1 f v",
           "SET end 1");
 
       assertThat(eventsUntilEnd(ourListener)).contains("xgroup-setid s", "lpop list")
@@ -222,7 +225,8 @@ class ReportedVersionTest {
     try (RespConnection victim = node.connect()) {
       String id = Long.toString(victim.call("CLIENT", "ID").number());
       assertThat(ours.call("CLIENT", "KILL", "ID", id, "MAXAGE", "9999").number()).isZero();
-      await().pollInSameThread().until(() -> ours.call("CLIENT", "KILL", "ID", id, "MAXAGE", "1").number() == 1);
+      await().pollInSameThread()
+          .until(() -> ours.call("CLIENT", "KILL", "ID", id, "MAXAGE", "1").number() == 1);
 
       assertThatIOException().isThrownBy(victim::read);
     }
@@ -245,7 +249,8 @@ class ReportedVersionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"unpack(t)", "unpack(t, 1)", "unpack(t, 1, n)", "string.byte(table.concat(t), 1, n)"})
+  @ValueSource(strings = {"unpack(t)", "unpack(t, 1)", "unpack(t, 1, n)",
+      "string.byte(table.concat(t), 1, n)"})
   void luaReturnsAsManyValuesAsInRedis(String call) throws IOException {
     String script = "local n, t = tonumber(ARGV[1]), {} for i = 1, n do t[i] = 1 end return #{" + call + "}";
     for (int values = 7996; values <= 8000; values++) {

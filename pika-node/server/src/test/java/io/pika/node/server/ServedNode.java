@@ -31,7 +31,7 @@ import io.pika.node.engine.spi.Followers;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
 import io.pika.node.server.local.ForwardedBatches;
-import io.pika.node.server.spi.DatabaseCreator;
+import io.pika.node.server.spi.ManagerDatabases;
 import io.pika.node.server.spi.ServerParts;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.store.Store;
@@ -77,7 +77,7 @@ public final class ServedNode implements AutoCloseable {
   final Settings settings;
   public final NodeServer server;
   public volatile long peerDelayMs = 20;
-  volatile DatabaseCreator databases = DatabaseCreator.NONE;
+  volatile ManagerDatabases databases = ManagerDatabases.NONE;
   volatile TopologyBarrier barrier = TopologyBarrier.NONE;
   private final Store store;
   private final SlotExecutor executor;

@@ -4,6 +4,7 @@ import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.KeyspaceCounters;
 import io.pika.node.store.api.TableGoneException;
 import io.pika.node.store.format.Layout;
+import io.pika.node.store.memory.KeyHash;
 import io.pika.node.store.slot.SlotCursor;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.SlotWalk;
@@ -44,14 +45,24 @@ public final class SlotStatistics {
    * @param to inclusive
    */
   public KeyspaceCounters lookups(int table, int from, int to) {
-    long[] sums = new long[3];
+    long[] sums = new long[4];
     forEachLoaded(table, from, to, slot -> {
       KeyspaceCounters counters = slot.counters();
       sums[0] += counters.hits();
       sums[1] += counters.misses();
       sums[2] += counters.expiredKeys();
+      sums[3] += counters.evictedKeys();
     });
-    return new KeyspaceCounters(sums[0], sums[1], sums[2]);
+    return new KeyspaceCounters(sums[0], sums[1], sums[2], sums[3]);
+  }
+
+  public void countEvicted(int table, int slot, int keys) {
+    forEachLoaded(table, slot, slot, state -> state.countEvictedKeys(keys));
+  }
+
+  /** The hash by which {@link KeyAccesses} knows a key. */
+  public static long hash(byte[] key) {
+    return KeyHash.of(Layout.meta(key));
   }
 
   public void reset(int table, int from, int to) {

@@ -5,6 +5,7 @@ import io.pika.core.model.FeatureLevel;
 import io.pika.node.store.api.Cleanup;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeyAccesses;
 import io.pika.node.store.api.KeyEvent;
 import io.pika.node.store.api.KeyFilter;
 import io.pika.node.store.api.KeyRange;
@@ -19,14 +20,15 @@ import io.pika.node.store.engine.KeyReader;
 import io.pika.node.store.format.ExpiryField;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
-import io.pika.node.store.undo.CounterUndo;
-import io.pika.node.store.undo.SlotChanges;
 import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.WatchLog;
+import io.pika.node.store.undo.CounterUndo;
+import io.pika.node.store.undo.SlotChanges;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,9 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   /** Null unless the batch may miss. */
   final @Nullable CounterUndo counters;
 
+  /** Null unless the table evicts. */
+  final @Nullable KeyAccesses accesses;
+
   SlotView(Batch batch, KeyReader engine, SlotState slot) {
     super(slot);
     this.batch = batch;
@@ -75,6 +80,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     this.table = slot.table();
     this.number = slot.slot();
     this.changes = batch.changesOf(slot.table());
+    this.accesses = batch.store.accesses(slot.table());
     this.counters = batch.mayMiss() ? new CounterUndo(slot) : null;
   }
 
@@ -129,7 +135,15 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   @Override
   public @Nullable Entry find(byte[] key) {
     byte[] found = read(key);
+    if (accesses != null && found != null) {
+      accesses.used(SlotStatistics.hash(key), nowMs());
+    }
     return found == null || Layout.expired(found, nowMs()) ? null : open(key, found);
+  }
+
+  @Override
+  public OptionalInt frequency(byte[] key) {
+    return accesses == null ? OptionalInt.empty() : accesses.frequency(SlotStatistics.hash(key), nowMs());
   }
 
   /** Decodes an entry, and makes the elements in it available. */
@@ -229,6 +243,10 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   @Override
   public void put(byte[] key, Entry entry) {
     byte[] before = readHead(key);
+    if (accesses != null) {
+      accesses.stored(SlotStatistics.hash(key), nowMs());
+      accesses.written();
+    }
     announceIfExpired(key, before);
     byte[] after = Layout.encode(entry);
     if (before != null && Layout.isPacked(before) && sameCollection(before, after) && opened(after) == null) {
@@ -425,7 +443,9 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     unlist(key, Layout.expiryField(before, 0));
     Cleanups.relist(batch, this, key, before, null);
     batch.delete(slot, Layout.meta(key));
-    if (!Layout.expired(before, nowMs())) {
+    if (Layout.expired(before, nowMs())) {
+      slot.touchExpired(key);
+    } else {
       slot.touch(key);
     }
     slot.keyRemoved();
@@ -491,6 +511,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
       batch.deleteRange(slot, Layout.DATA_FROM, Layout.DATA_TO);
     }
     slot.resetKeyCount(0);
+    slot.touchAll();
     if (changes != null) {
       changes.cleared();
     }

@@ -11,6 +11,7 @@ import io.pika.node.log.SpareBuffers;
 import io.pika.node.log.disk.Disk;
 import io.pika.node.log.disk.RealDisk;
 import io.pika.node.store.api.ChangeListener;
+import io.pika.node.store.api.KeyAccesses;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.StoreException.Kind;
 import io.pika.node.store.api.StoreIdentity;
@@ -41,8 +42,10 @@ import io.pika.node.store.transaction.TransactionSlots;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
@@ -76,6 +79,7 @@ import org.slf4j.LoggerFactory;
 public final class Store implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Store.class);
 
+  private final Map<Integer, KeyAccesses> accesses = new ConcurrentHashMap<>();
   private final StoreDirectory directory;
   private final StorageEngine engine;
   private final SlotRegistry slots;
@@ -531,5 +535,15 @@ public final class Store implements AutoCloseable {
     } catch (IOException e) {
       throw new StoreException(Kind.DISK, "the store cannot be closed: " + e.getMessage(), e);
     }
+  }
+
+  /** Has the commands of a table report their keys, or with null no longer. */
+  public void reportAccesses(int table, @Nullable KeyAccesses listener) {
+    accesses.compute(table, (_, _) -> listener);
+  }
+
+  @Nullable
+  KeyAccesses accesses(int table) {
+    return accesses.isEmpty() ? null : accesses.get(table);
   }
 }

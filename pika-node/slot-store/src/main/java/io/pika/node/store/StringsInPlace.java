@@ -2,6 +2,7 @@ package io.pika.node.store;
 
 import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeyAccesses;
 import io.pika.node.store.cache.RowCache;
 import io.pika.node.store.format.ExpiryField;
 import io.pika.node.store.format.Layout;
@@ -154,7 +155,12 @@ public final class StringsInPlace {
     keysFrom[number] = from - 1;
     keysTo[number] = to;
     SlotState slot = views[number].state();
-    ahead.add(number, slot, KeyHash.of(bytes, from - 1, to), isRead, slot.isStored());
+    long hash = KeyHash.of(bytes, from - 1, to);
+    ahead.add(number, slot, hash, isRead, slot.isStored());
+    KeyAccesses accesses = views[number].accesses;
+    if (accesses != null) {
+      accesses.used(hash, nowMs());
+    }
   }
 
   /** Returns whether it takes long to read those that are on the disk only. */
@@ -282,6 +288,9 @@ public final class StringsInPlace {
   /** Writes the key. @param value may be the one that it has */
   public void put(byte[] value, int from, int to, long expireAtMs) {
     SlotView view = views[current];
+    if (view.accesses != null) {
+      view.accesses.written();
+    }
     long field = Layout.expiryField(entry, entryFrom);
     long changed = ExpiryField.changed(field, expireAtMs, nowMs());
     if (ExpiryField.listedAtMs(changed) != ExpiryField.listedAtMs(field)

@@ -22,7 +22,7 @@ public final class KeyCommands {
   private static final RefusalException SAME_KEY = new RefusalException(
       "ERR source and destination objects are the same");
   private static final RefusalException OTHER_TABLE = new RefusalException(
-      "ERR Copying to another database is not allowed in cluster mode");
+      "ERR a transaction or script cannot copy to another database");
   private static final RefusalException NEGATIVE_TIME = new RefusalException(
       "ERR Invalid TTL value, must be >= 0");
   private static final RefusalException BUSY_KEY = new RefusalException(
@@ -67,25 +67,14 @@ public final class KeyCommands {
   private Reply copy(Args args, KeySpace keys) {
     byte[] from = args.takeBytes();
     byte[] to = args.takeBytes();
-    Presence target = Presence.ABSENT;
-    boolean elsewhere = false;
-    while (args.hasNext()) {
-      if (args.takeIf("REPLACE")) {
-        target = Presence.ANY;
-      } else if (args.remaining() > 1 && args.takeIf("DB")) {
-        elsewhere = true;
-        args.takeLong();
-      } else {
-        throw new RefusalException(Reply.SYNTAX_ERROR);
-      }
-    }
-    if (elsewhere) {
+    CopyOptions options = CopyOptions.parse(args.request());
+    if (options.database().isPresent()) {
       throw OTHER_TABLE;
     }
     if (Arrays.equals(from, to)) {
       throw SAME_KEY;
     }
-    return yes(AnyKey.copy(keys, from, to, target));
+    return yes(AnyKey.copy(keys, from, to, options.replace() ? Presence.ANY : Presence.ABSENT));
   }
 
   private Reply rename(Args args, KeySpace keys) {

@@ -10,6 +10,7 @@ import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.SubCommand;
 import java.util.List;
+import java.util.OptionalInt;
 
 /** OBJECT: what Redis tells of a value's form in memory. Values here are on disk, so most of it is a convention. */
 public final class ObjectCommands {
@@ -52,13 +53,12 @@ public final class ObjectCommands {
   }
 
   private static Reply frequency(Args args, KeySpace keys) {
-    if (AnyKey.exists(keys, args.takeBytes())) {
-      throw NO_FREQUENCIES;
-    }
-    return Reply.NIL;
+    byte[] key = args.takeBytes();
+    OptionalInt frequency = keys.frequency(key);
+    return AnyKey.exists(keys, key) ? Reply.of(frequency.orElseThrow(() -> NO_FREQUENCIES)) : Reply.NIL;
   }
 
-  /** Nobody evicts by idleness, so nobody counts it. */
+  /** Eviction keeps only approximate times, which are not for clients. */
   private static Reply idleTime(Args args, KeySpace keys) {
     return AnyKey.exists(keys, args.takeBytes()) ? Reply.ZERO : Reply.NIL;
   }

@@ -4,18 +4,36 @@ import io.pika.core.model.CrossSlot;
 import io.pika.core.model.HashSlots;
 import io.pika.core.model.Partitioner;
 import io.pika.core.model.Table;
+import io.pika.core.model.Tenant;
 import io.pika.node.engine.task.Escalation;
 import io.pika.node.store.api.KeySpace;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How a table is partitioned, for the handlers whose arguments do not name all their keys.
+ *
+ * @param isIndex whether a client may mean this table by a database index
  */
-public record TableSlots(Partitioner partitioner, CrossSlot mode) {
+public record TableSlots(Partitioner partitioner, CrossSlot mode, LongPredicate isIndex) {
   public static final TableSlots ONE = new TableSlots(new HashSlots(1), CrossSlot.REFUSE);
 
+  public TableSlots(Partitioner partitioner, CrossSlot mode) {
+    this(partitioner, mode, index -> index == 0);
+  }
+
   public static TableSlots of(@Nullable Table table) {
-    return table == null ? ONE : new TableSlots(table.partitioner(), table.crossSlot());
+    return table == null
+        ? ONE
+        : new TableSlots(table.partitioner(), table.crossSlot(), index -> isIndex(table, index));
+  }
+
+  /** After a login that names a table, index 0 means that table. */
+  private static boolean isIndex(Table table, long index) {
+    boolean named = table.tenant() == Tenant.DEFAULT_ID
+        ? table.isServerless()
+        : table.database() >= Tenant.DATABASES;
+    return index == table.database() || (index == 0 && named);
   }
 
   /** Whether a handler may use this key. On an atomic table it escalates instead of returning false. */

@@ -199,16 +199,21 @@ public final class ScriptCommands {
     }
     boolean readOnly = slot.access == Access.READ || program.noWrites();
     List<byte[]> command = program instanceof Program.FunctionCall ? words(args.request()) : List.of();
-    SlotCommands commands = new SlotCommands(handlers, slot.keys, scripts.tables().apply(slot.table()),
-        readOnly, slot.rights.forRun(program));
-    ScriptRunner.Call call = new ScriptRunner.Call(program, slot.table(), names, rest, command);
-    if (!slot.keys.isWorkBounded()) {
-      return Escalation.escape(scripts.runner().run(call, commands));
+    SlotCommands commands = new SlotCommands(handlers, slot.keys, scripts, readOnly,
+        slot.rights.forRun(program));
+    Reply reply = run(new ScriptRunner.Call(program, slot.table(), names, rest, command), commands,
+        slot.keys);
+    commands.finish();
+    return Escalation.escape(reply);
+  }
+
+  private Reply run(ScriptRunner.Call call, SlotCommands commands, KeySpace keys) {
+    if (!keys.isWorkBounded()) {
+      return scripts.runner().run(call, commands);
     }
-    slot.keys.work(WORK_TO_BEGIN);
-    return Escalation.escape(orOnAWorker(
-        scripts.runner().runBriefly(call, commands,
-            steps -> slot.keys.work(Math.ceilDiv(steps, LUA_STEPS_OF_WORK)))));
+    keys.work(WORK_TO_BEGIN);
+    return orOnAWorker(scripts.runner().runBriefly(call, commands,
+        steps -> keys.work(Math.ceilDiv(steps, LUA_STEPS_OF_WORK))));
   }
 
   private static <T> T orOnAWorker(@Nullable T done) {

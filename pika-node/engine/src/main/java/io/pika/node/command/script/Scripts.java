@@ -13,9 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param tables by table id
  */
 public record Scripts(ScriptCache cache, ScriptRunner runner, IntFunction<TableSlots> tables,
-    Libraries libraries, ScriptUsers users) {
+    Libraries libraries, ScriptUsers users, ScriptListeners listeners) {
   private static final long MS = 1000;
   private static final long MEMORY_BYTES = 64L << 20;
+
+  /** For an engine without clients. */
+  public Scripts(ScriptCache cache, ScriptRunner runner, IntFunction<TableSlots> tables, Libraries libraries,
+      ScriptUsers users) {
+    this(cache, runner, tables, libraries, users, ScriptListeners.NONE);
+  }
 
   /** Those of each table. */
   public interface Libraries {

@@ -1,9 +1,11 @@
 package io.pika.node.command.script;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.Partitioner;
 import io.pika.node.acl.Denial;
 import io.pika.node.acl.UserReplies;
+import io.pika.node.command.generic.CopyOptions;
 import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.command.registry.TableSlots;
 import io.pika.node.engine.task.Escalation;
@@ -17,13 +19,18 @@ import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.CommandSpec;
 import io.pika.proxy.protocol.Flag;
 import io.pika.proxy.protocol.KeyFinder;
+import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.Scope;
 import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.protocol.Support;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that a script may call, with the checks of scriptCall of script.c of Redis 7.0. */
@@ -34,8 +41,7 @@ final class SlotCommands implements ScriptHost {
   private static final Reply.Err TOO_MANY_MESSAGES = Reply.error("ERR a script may publish at most "
       + MAX_MESSAGES + " messages and " + MAX_MESSAGE_BYTES + " bytes in total");
   private static final String NOT_LOCAL = "ERR Script attempted to access a non local key in a cluster node";
-  /** How many get a message is not known before it is sent, when the script has ended. */
-  private static final Reply NOBODY_YET = Reply.of(0);
+  private static final int MAX_MONITORED_BYTES = 1 << 20;
 
   private final HandlerRegistry handlers;
   private final KeySpace keys;
@@ -46,12 +52,20 @@ final class SlotCommands implements ScriptHost {
   private boolean hasWritten;
   private int messages;
   private long messageBytes;
+  private final ScriptListeners listeners;
+  /** The replies to PUBLISH and SPUBLISH, by command and channel. */
+  private final Map<List<Object>, Reply> receivers = new HashMap<>();
+  /** Null unless the table is monitored. They are reported at the end, because a script may have to start again. */
+  private final @Nullable List<Request> monitored;
+  private long monitoredBytes;
 
-  SlotCommands(HandlerRegistry handlers, KeySpace keys, TableSlots table, boolean readOnly,
+  SlotCommands(HandlerRegistry handlers, KeySpace keys, Scripts scripts, boolean readOnly,
       ScriptPermissions rights) {
+    this.listeners = scripts.listeners();
+    this.monitored = listeners.isMonitored(keys.table()) && !keys.isDryRun() ? new ArrayList<>() : null;
     this.handlers = handlers;
     this.keys = keys;
-    this.table = table;
+    this.table = scripts.tables().apply(keys.table());
     this.readOnly = readOnly;
     this.rights = rights;
   }
@@ -92,8 +106,20 @@ final class SlotCommands implements ScriptHost {
     return subCommand == null ? command.spec() : subCommand.spec();
   }
 
+  /** Called when the script has ended for good. */
+  void finish() {
+    if (monitored != null) {
+      listeners.ran(keys.table(), monitored);
+    }
+  }
+
   @Override
   public Reply run(Request request) throws NotAllowed {
+    return run(request, Result.USED);
+  }
+
+  @Override
+  public Reply run(Request request, Result result) throws NotAllowed {
     CommandSpec row = row(request);
     if (row == null) {
       throw new NotAllowed("ERR Unknown Redis command called from script");
@@ -119,7 +145,15 @@ final class SlotCommands implements ScriptHost {
     }
     checkKeys(request);
     hasWritten |= row.has(Flag.WRITES);
-    return runChecked(request, row);
+    if (monitored != null && monitoredBytes < MAX_MONITORED_BYTES) {
+      monitored.add(request);
+      monitoredBytes += request.rawLength();
+    }
+    if (request.command() == Command.PUBLISH || request.command() == Command.SPUBLISH) {
+      return publish(request, result);
+    }
+    boolean copiesHere = CopyOptions.databaseOf(request).stream().anyMatch(table.isIndex());
+    return runChecked(copiesHere ? CopyOptions.withoutDatabase(request) : request, row);
   }
 
   /** scriptVerifyClusterState of script.c: another slot is as far away as another node. */
@@ -163,14 +197,17 @@ final class SlotCommands implements ScriptHost {
       case ECHO -> Reply.bulk(request.arg(1));
       case TIME -> Reply.array(Reply.bulk(Long.toString(timeMs() / 1000)),
           Reply.bulk(Long.toString(timeMs() % 1000 * 1000)));
-      case PUBLISH -> publish(request, false);
-      case SPUBLISH -> publish(request, true);
+      case SELECT -> Numbers.isLong(request.arg(1)) && table.isIndex().test(new Args(request, 1).takeLong())
+          ? Reply.OK
+          : Reply.error("ERR a script cannot change its database; SELECT it before the script");
       case null, default -> throw new NotAllowed(
           "ERR '" + row.redisName() + "' cannot run in a script: it does not run in one slot");
     };
   }
 
-  private Reply publish(Request request, boolean toShard) throws NotAllowed {
+  /** The message leaves when the script's writes are committed, so the reply counts those who would get it now. */
+  private Reply publish(Request request, Result result) throws NotAllowed {
+    boolean toShard = request.command() == Command.SPUBLISH;
     byte[] channel = request.arg(1);
     byte[] content = request.arg(2);
     if (toShard && table.mode() != CrossSlot.ATOMIC && !table.reach(keys, channel)) {
@@ -183,6 +220,13 @@ final class SlotCommands implements ScriptHost {
     keys.publish(toShard, channel, content);
     messages++;
     messageBytes = bytes;
-    return NOBODY_YET;
+    if (result == Result.DISCARDED || keys.isDryRun()) {
+      return Reply.ZERO;
+    }
+    if (keys.isWorkBounded() && listeners.asksOtherNodes()) {
+      throw new TooMuchWorkException();
+    }
+    return receivers.computeIfAbsent(List.of(toShard, Bytes.of(channel)),
+        _ -> Reply.of(listeners.subscribers(keys.table(), request)));
   }
 }

@@ -43,7 +43,8 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
           + "set.");
   private static final RefusalException NEW_OF_XREAD = new RefusalException(
       "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.");
-  static final RefusalException STREAM_GONE = new RefusalException("UNBLOCKED the stream key no longer exists");
+  static final RefusalException STREAM_GONE = new RefusalException(
+      "UNBLOCKED the stream key no longer exists");
   private static final RefusalException GROUP_GONE = new RefusalException(
       "NOGROUP the consumer group this client was blocked on no longer exists");
   private static final Reply.Err NO_TIMEOUT = Reply.error("ERR timeout is not an integer or out of range");
@@ -216,7 +217,9 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
         continue;
       }
       Entry entry = keys.find(start.key);
-      OpenStream stream = entry == null || entry.type() != Entry.STREAM ? null : OpenStream.find(keys, start.key);
+      OpenStream stream = entry == null || entry.type() != Entry.STREAM
+          ? null
+          : OpenStream.find(keys, start.key);
       if (stream == null || OpenGroup.find(stream, reader.group) == null) {
         throw stream == null ? STREAM_GONE : GROUP_GONE;
       }

@@ -4,6 +4,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.node.coordinator.Delivery;
 import io.pika.node.coordinator.Transport;
+import io.pika.node.engine.task.Slot;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.TransactionStep;
 import io.pika.node.transaction.protocol.Message;
@@ -46,11 +47,20 @@ public final class NodeTransport implements Transport {
     }
     PeerRequest remote = new PeerRequest(table.id(), slot, slot, range.epoch(), PeerRequest.Order.NONE, RESP2,
         Math.toIntExact(timeoutMs), request.retainedRaw());
-    if (table.isServerless()) {
+    if (table.isServerless() && !relay.isTrusted(self)) {
       relay.send(remote, pending);
     } else {
       upstream.sendUrgent(range.leader(), remote, pending);
     }
+    return pending.result;
+  }
+
+  @Override
+  public CompletableFuture<Delivery> sendAcross(int fromTable, Slot slot, Message message, long timeoutMs) {
+    PendingDelivery pending = new PendingDelivery();
+    relay.send(new PeerRequest(fromTable, slot.slot(), slot.slot(), 0, PeerRequest.Order.NONE, RESP2,
+        Math.toIntExact(timeoutMs),
+        TransactionFrames.across(slot.table(), MessageCodec.request(message)).raw()), pending);
     return pending.result;
   }
 

@@ -27,6 +27,12 @@ public final class Relay {
     this.upstream = upstream;
   }
 
+  /** Whether a node may call compute nodes itself. */
+  boolean isTrusted(int node) {
+    NodeInfo info = topology.node(node);
+    return info != null && info.acceptsClients();
+  }
+
   /** A gateway that has just sent a transaction is the best first guess. */
   void suggest(int gateway) {
     via.compareAndSet(0, gateway);

@@ -8,11 +8,12 @@ import io.pika.proxy.protocol.Request;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Recognizes the two forms of PKTX without parsing a peer's request.
+ * Recognizes the forms of PKTX without parsing a peer's request.
  *
  * <pre>
  * PKTX message        a step of the commit protocol, for a participant
  * PKTX RUN request    a whole transaction, for a coordinator
+ * PKTX TO table step  a step for another table than the sender's, for a relay
  * </pre>
  */
 public final class TransactionFrames {
@@ -20,7 +21,17 @@ public final class TransactionFrames {
   private static final byte[] STEP = ascii("*2\r\n$4\r\n" + NAME + "\r\n");
   private static final byte[] RUN = ascii("*3\r\n$4\r\n" + NAME + "\r\n$3\r\nRUN\r\n");
 
+  private static final byte[] ACROSS = ascii("*4\r\n$4\r\n" + NAME + "\r\n$2\r\nTO\r\n");
+
   private TransactionFrames() {}
+
+  public static boolean isAcross(ByteBuf command) {
+    return startsWith(command, ACROSS);
+  }
+
+  static Request across(int table, Request step) {
+    return Request.of(ascii(NAME), ascii("TO"), ascii(Integer.toString(table)), step.arg(1));
+  }
 
   public static boolean isStep(ByteBuf command) {
     return startsWith(command, STEP);

@@ -83,6 +83,14 @@ public final class Expirer implements AutoCloseable {
     } while (!slots.isEmpty() && clock.millis() - now < limit.toMillis());
   }
 
+  /** When the next key of some slots may expire; 0 if none will. Waits for the current turn, which has taken its slots out of the queue. */
+  public synchronized long nextExpiryMs(int table, int fromSlot, int toSlot) {
+    long firstMs = deferred.stream().anyMatch(slot -> slot.table() == table)
+        ? clock.millis()
+        : due.firstMs(table, fromSlot, toSlot);
+    return firstMs == Long.MAX_VALUE ? 0 : Math.max(clock.millis(), firstMs);
+  }
+
   /** Keys deleted since the start. */
   public long expired() {
     return expired.sum();

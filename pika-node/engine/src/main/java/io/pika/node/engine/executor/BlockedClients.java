@@ -123,6 +123,7 @@ final class BlockedClients {
     }
 
     /** Only a command that fails without its key has to be looked at. */
+    @Override
     public void cleared() {
       byTicket.values().stream().filter(waiter -> waiter.waiting.gone() != null)
           .forEach(waiter -> waiter.waiting.keys().forEach(this::written));

@@ -42,6 +42,7 @@ public final class SingleSlotRunner {
   private final SlotLocks locks;
   private final EpochConfirmation confirmation;
   private final LockWaits waits;
+  private final BlockedClientService blocked;
 
   /** What runs in the slot. */
   public interface SlotWork<T> {
@@ -49,7 +50,8 @@ public final class SingleSlotRunner {
   }
 
   SingleSlotRunner(Store store, Leadership leadership, StripeGates gates, Followers followers,
-      DelayedReplies answers, SlotLocks locks, LockWaits waits) {
+      DelayedReplies answers, SlotLocks locks, LockWaits waits, BlockedClientService blocked) {
+    this.blocked = blocked;
     this.locks = locks;
     this.confirmation = new EpochConfirmation(store, followers, locks);
     this.waits = waits;
@@ -140,7 +142,9 @@ public final class SingleSlotRunner {
     try {
       Batch batch = batches.get();
       requireLed(batch, table, slot, epoch);
-      return runAndCommit(table, slot, batch, batch.begin(table, slot, epoch), work);
+      T result = runAndCommit(table, slot, batch, batch.begin(table, slot, epoch), work);
+      blocked.afterOwnBatch(table, slot, epoch);
+      return result;
     } finally {
       store.locks().unlock(stripes);
     }

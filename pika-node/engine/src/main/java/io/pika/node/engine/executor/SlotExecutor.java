@@ -103,7 +103,8 @@ public final class SlotExecutor {
     this.lockWaits = new LockWaits(this, locks);
     this.execution = new Execution(store, leadership, followers, parking, replies, locks);
     this.blocked = new BlockedClientService(this, parking, execution, lockWaits);
-    this.oneSlot = new SingleSlotRunner(store, leadership, gates, followers, answers, locks, lockWaits);
+    this.oneSlot = new SingleSlotRunner(store, leadership, gates, followers, answers, locks, lockWaits,
+        blocked);
   }
 
   /** @param told of what happened to keys and what scripts publish, when it is safe, in order within a batch; must not block */

@@ -78,7 +78,8 @@ public final class RangeExecutor {
     answer(task, () -> {
       KeyspaceCounters lookups = statistics.lookups(task.table(), task.from(), task.to());
       return Reply.array(Reply.of(executor.store().keys(task.table(), task.from(), task.to())),
-          Reply.of(lookups.hits()), Reply.of(lookups.misses()), Reply.of(lookups.expiredKeys()));
+          Reply.of(lookups.hits()), Reply.of(lookups.misses()), Reply.of(lookups.expiredKeys()),
+          Reply.of(lookups.evictedKeys()));
     });
   }
 

@@ -147,7 +147,7 @@ public final class Participant {
       storage.validate(prepare.writes(), prepare.nowMs());
     }
     PreparedRow row = new PreparedRow(prepare.id(), storage.slot(), prepare.primary(), prepare.nowMs(),
-        prepare.writes());
+        prepare.writes(), prepare.primaryTable());
     storage.putRow(TransactionKeys.prepared(), row.encode());
     hold(new Prepared(row, clockMs + DECISION_TIMEOUT_MS), storage);
     return Response.DONE;
@@ -159,7 +159,8 @@ public final class Participant {
     }
     apply(decide.writes(), decide.nowMs(), storage);
     storage.putRow(DecisionRow.key(decide.id()),
-        new DecisionRow(decide.id(), storage.nowMs(), decide.slotCount(), decide.participants()).encode());
+        new DecisionRow(decide.id(), storage.nowMs(), decide.slotCount(), decide.participants(),
+            decide.participantTable()).encode());
     forget(decide.forget(), storage);
     hold(null, storage);
     return Response.COMMITTED;

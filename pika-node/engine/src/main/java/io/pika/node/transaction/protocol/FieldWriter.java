@@ -55,4 +55,9 @@ final class FieldWriter {
     out.get(0, written);
     return written;
   }
+
+  /** A last field that only a transaction over two tables has. */
+  FieldWriter putOtherTable(int table) {
+    return table == Message.SAME_TABLE ? this : putInt(table);
+  }
 }

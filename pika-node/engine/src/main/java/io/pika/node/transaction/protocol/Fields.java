@@ -5,7 +5,9 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /** Reads what {@link FieldWriter} wrote. Malformed input throws {@link IllegalArgumentException}. */
 final class Fields {
@@ -52,5 +54,22 @@ final class Fields {
       throw new BufferUnderflowException();
     }
     return length;
+  }
+
+  /** See {@link FieldWriter#putOtherTable}. */
+  static int otherTable(ByteBuffer in) {
+    return in.hasRemaining() ? in.getInt() : Message.SAME_TABLE;
+  }
+
+  /** A stored row has version 1, or version 2 if it ends with the id of another table. */
+  static int rowVersion(int otherTable) {
+    return otherTable == Message.SAME_TABLE ? 1 : 2;
+  }
+
+  /** Parses a stored row. The parser gets a reader for the last field. */
+  static <T> T parseRow(byte[] bytes, BiFunction<ByteBuffer, IntSupplier, T> parser) {
+    boolean twoTables = bytes.length > 0 && bytes[0] == 2;
+    return parse(bytes, twoTables ? 2 : 1,
+        in -> parser.apply(in, () -> twoTables ? in.getInt() : Message.SAME_TABLE));
   }
 }

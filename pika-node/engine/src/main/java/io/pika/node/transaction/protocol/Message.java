@@ -11,6 +11,9 @@ import java.util.List;
  * {@code reads} and {@code writes}; empty means none.
  */
 public sealed interface Message {
+  /** In place of another table's id: all slots of the transaction belong to one table. */
+  int SAME_TABLE = -1;
+
   /** Whether handling it may append a record. */
   default boolean mayWrite() {
     return switch (this) {
@@ -44,8 +47,14 @@ public sealed interface Message {
    * Stores the write set, and keeps the lock until COMMIT or ABORT. Answered by {@link Response.Done} or {@link Response.Lost}.
    *
    * @param primary the slot that decides
+   * @param primaryTable the table of that slot, or {@link #SAME_TABLE}
    */
-  record Prepare(TransactionId id, long token, int primary, long nowMs, Bytes writes) implements Message {}
+  record Prepare(TransactionId id, long token, int primary, long nowMs, Bytes writes,
+      int primaryTable) implements Message {
+    public Prepare(TransactionId id, long token, int primary, long nowMs, Bytes writes) {
+      this(id, token, primary, nowMs, writes, SAME_TABLE);
+    }
+  }
 
   /**
    * Commits the transaction at its primary, and releases the lock there. Answered by {@link Response.Committed} or {@link Response.Aborted}.
@@ -53,10 +62,16 @@ public sealed interface Message {
    * @param participants the prepared slots
    * @param slotCount see {@link DecisionRow}
    * @param forget earlier decisions to delete if it commits, as by {@link Forget}
+   * @param participantTable the table of the participants, or {@link #SAME_TABLE}
    */
   record Decide(TransactionId id, long token, List<Integer> participants, int slotCount, long nowMs,
       Bytes writes,
-      List<TransactionId> forget) implements Message {
+      List<TransactionId> forget, int participantTable) implements Message {
+    public Decide(TransactionId id, long token, List<Integer> participants, int slotCount, long nowMs,
+        Bytes writes, List<TransactionId> forget) {
+      this(id, token, participants, slotCount, nowMs, writes, forget, SAME_TABLE);
+    }
+
     public Decide {
       participants = List.copyOf(participants);
       forget = List.copyOf(forget);

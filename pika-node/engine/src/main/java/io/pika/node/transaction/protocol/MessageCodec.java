@@ -28,11 +28,12 @@ public final class MessageCodec {
       case Message.Release release -> begin('U').putId(release.id()).putLong(release.token());
       case Message.Prepare prepare ->
         begin('P').putId(prepare.id()).putLong(prepare.token()).putInt(prepare.primary())
-            .putLong(prepare.nowMs()).putBytes(prepare.writes());
+            .putLong(prepare.nowMs()).putBytes(prepare.writes()).putOtherTable(prepare.primaryTable());
       case Message.Decide decide -> begin('D').putId(decide.id()).putLong(decide.token())
           .putList(decide.participants(), FieldWriter::putInt).putInt(decide.slotCount())
           .putLong(decide.nowMs())
-          .putBytes(decide.writes()).putList(decide.forget(), FieldWriter::putId);
+          .putBytes(decide.writes()).putList(decide.forget(), FieldWriter::putId)
+          .putOtherTable(decide.participantTable());
       case Message.Commit commit -> begin('C').putId(commit.id());
       case Message.Abort abort -> begin('A').putId(abort.id());
       case Message.Resolve resolve -> begin('Q').putId(resolve.id());
@@ -51,10 +52,11 @@ public final class MessageCodec {
       case 'R' -> new Message.Read(Fields.id(in), in.getLong(), in.getLong(), Fields.bytes(in));
       case 'U' -> new Message.Release(Fields.id(in), in.getLong());
       case 'P' ->
-        new Message.Prepare(Fields.id(in), in.getLong(), in.getInt(), in.getLong(), Fields.bytes(in));
+        new Message.Prepare(Fields.id(in), in.getLong(), in.getInt(), in.getLong(), Fields.bytes(in),
+            Fields.otherTable(in));
       case 'D' -> new Message.Decide(Fields.id(in), in.getLong(), Fields.list(in, ByteBuffer::getInt),
           in.getInt(), in.getLong(),
-          Fields.bytes(in), Fields.list(in, Fields::id));
+          Fields.bytes(in), Fields.list(in, Fields::id), Fields.otherTable(in));
       case 'C' -> new Message.Commit(Fields.id(in));
       case 'A' -> new Message.Abort(Fields.id(in));
       case 'Q' -> new Message.Resolve(Fields.id(in));

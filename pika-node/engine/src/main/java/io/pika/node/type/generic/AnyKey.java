@@ -123,20 +123,25 @@ public final class AnyKey {
 
   /** The entry of a new collection with copies of all elements. */
   public static Entry copied(KeySpace keys, Entry entry) {
+    return copied(keys, keys, entry);
+  }
+
+  /** The same, from one table to another. */
+  public static Entry copied(KeySpace from, KeySpace to, Entry entry) {
     CollectionHead head = entry.head();
     Cleanup cleanup = head.cleanup();
     if (cleanup instanceof Cleanup.ExpiringFields(long dueMs, long latestMs, long count, long index)) {
-      cleanup = new Cleanup.ExpiringFields(dueMs, latestMs, count, copyElements(keys, index));
+      cleanup = new Cleanup.ExpiringFields(dueMs, latestMs, count, copyElements(from, to, index));
     }
     return Entry.collection(entry.type(),
-        new CollectionHead(copyElements(keys, head.id()), head.size(), head.own(), cleanup),
+        new CollectionHead(copyElements(from, to, head.id()), head.size(), head.own(), cleanup),
         entry.expireAtMs());
   }
 
-  private static long copyElements(KeySpace keys, long source) {
-    long id = keys.newCollection();
-    Elements target = keys.elements(id);
-    try (ElementWalk walk = keys.elements(source).walk(Elements.FROM_START, null)) {
+  private static long copyElements(KeySpace from, KeySpace to, long source) {
+    long id = to.newCollection();
+    Elements target = to.elements(id);
+    try (ElementWalk walk = from.elements(source).walk(Elements.FROM_START, null)) {
       while (walk.next()) {
         target.put(walk.name(), walk.value());
       }

@@ -434,7 +434,9 @@ public final class OpenStream {
 
   /** Whether XDEL has taken something out from among the entries, at or behind an id. */
   boolean hasDeletedFrom(StreamId id) {
-    boolean none = rules() == StreamRules.REDIS_7_4 ? maxDeletedId.equals(StreamId.ZERO) : hasDeletedNothing();
+    boolean none = rules() == StreamRules.REDIS_7_4
+        ? maxDeletedId.equals(StreamId.ZERO)
+        : hasDeletedNothing();
     return length() > 0 && !none && !id.isAfter(maxDeletedId);
   }
 

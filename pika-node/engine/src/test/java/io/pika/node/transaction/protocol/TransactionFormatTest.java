@@ -45,9 +45,22 @@ class TransactionFormatTest {
     assertThat(TransactionKeys.prepared()).isEqualTo(hex("04 02")).startsWith(InternalKeys.PREFIX);
     assertThat(row.encode()).isEqualTo(value);
     assertThat(PreparedRow.decode(value)).isEqualTo(row);
-    value[0] = 2;
+    value[0] = 3;
     assertThatIllegalArgumentException().isThrownBy(() -> PreparedRow.decode(value))
-        .withMessageContaining("version 2");
+        .withMessageContaining("version 3");
+  }
+
+  @Test
+  void rowsOfATransactionBetweenTablesKeepTheirFormat() {
+    PreparedRow prepared = new PreparedRow(ID, 3, 4, 5, DATA, 9);
+    byte[] preparedValue = hex("02" + ID_HEX + "00000003 00000004 0000000000000005" + DATA_HEX + "00000009");
+    DecisionRow decision = new DecisionRow(ID, 3, 64, List.of(5), 7);
+    byte[] decisionValue = hex("02 0000000000000003 00000040 00000001 00000005 00000007");
+
+    assertThat(prepared.encode()).isEqualTo(preparedValue);
+    assertThat(PreparedRow.decode(preparedValue)).isEqualTo(prepared);
+    assertThat(decision.encode()).isEqualTo(decisionValue);
+    assertThat(DecisionRow.decode(DecisionRow.key(ID), decisionValue)).isEqualTo(decision);
   }
 
   @Test

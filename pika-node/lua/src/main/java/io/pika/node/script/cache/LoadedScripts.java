@@ -44,6 +44,11 @@ final class LoadedScripts {
     return totalBytes;
   }
 
+  int count(int table) {
+    Loaded loaded = tables.get(table);
+    return loaded == null ? 0 : loaded.bySha.size();
+  }
+
   long maxBytes() {
     return maxBytes;
   }

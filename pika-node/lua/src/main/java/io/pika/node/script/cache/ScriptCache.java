@@ -22,6 +22,7 @@ public final class ScriptCache {
   private static final int HINTS = 4096;
   private static final int SAMPLED_BYTES = 32;
 
+  private final Tables tables;
   private final LoadedScripts loaded;
   private final TableLru<ScriptSource> evaluated;
   private final TableLru<Script> compiled = new TableLru<>(
@@ -35,10 +36,17 @@ public final class ScriptCache {
     /** Tables with the same owner share one limit for loaded scripts. */
     int owner(int table);
 
+    /** The scopes that have a client here. */
     Set<Integer> withClients();
+
+    /** Tables with the same scope have the same scripts. The other methods deal in scopes. */
+    default int scope(int table) {
+      return table;
+    }
   }
 
   public ScriptCache(Tables tables, long heapBytes) {
+    this.tables = tables;
     loaded = new LoadedScripts(tables, heapBytes / HEAP_SHARE);
     evaluated = new TableLru<>(
         new TableLru.Bounds(MAX_SCRIPTS, MAX_EVALUATED_TABLE_BYTES, heapBytes / HEAP_SHARE),
@@ -62,13 +70,13 @@ public final class ScriptCache {
 
   /** Null if the script is unknown. Compiles nothing. */
   public synchronized @Nullable ScriptSource source(int table, String sha) {
-    ScriptSource source = loaded.get(table, sha);
-    return source == null ? evaluated.get(table, sha) : source;
+    ScriptSource source = loaded.get(tables.scope(table), sha);
+    return source == null ? evaluated.get(tables.scope(table), sha) : source;
   }
 
   /** Null if the script is unknown, or has to be compiled again. */
   public synchronized @Nullable Script compiled(int table, String sha) {
-    return source(table, sha) == null ? null : compiled.get(table, sha);
+    return source(table, sha) == null ? null : compiled.get(tables.scope(table), sha);
   }
 
   /**
@@ -131,15 +139,20 @@ public final class ScriptCache {
   }
 
   private synchronized void keep(int table, String sha, ScriptSource source) {
-    loaded.add(table, sha, source);
-    evaluated.remove(table, sha);
+    loaded.add(tables.scope(table), sha, source);
+    evaluated.remove(tables.scope(table), sha);
   }
 
   private synchronized void add(int table, Script script) {
-    if (loaded.get(table, script.sha()) == null) {
-      evaluated.add(table, script.sha(), new ScriptSource(script));
+    if (loaded.get(tables.scope(table), script.sha()) == null) {
+      evaluated.add(tables.scope(table), script.sha(), new ScriptSource(script));
     }
-    compiled.add(table, script.sha(), script);
+    compiled.add(tables.scope(table), script.sha(), script);
+  }
+
+  /** How many scripts a table has here. */
+  public synchronized int count(int table) {
+    return loaded.count(tables.scope(table)) + evaluated.count(tables.scope(table));
   }
 
   public synchronized long loadedBytes() {
@@ -151,8 +164,9 @@ public final class ScriptCache {
   }
 
   public synchronized void clear(int table) {
-    loaded.clear(table);
-    evaluated.clear(table);
-    compiled.clear(table);
+    int scope = tables.scope(table);
+    loaded.clear(scope);
+    evaluated.clear(scope);
+    compiled.clear(scope);
   }
 }

@@ -40,6 +40,11 @@ final class TableLru<V> {
     return entries == null ? null : entries.bySha.get(sha);
   }
 
+  int count(int table) {
+    Entries entries = tables.get(table);
+    return entries == null ? 0 : entries.bySha.size();
+  }
+
   void add(int table, String sha, V value) {
     Entries own = tables.computeIfAbsent(table, Entries::new);
     if (own.bySha.putIfAbsent(sha, value) != null) {

@@ -122,9 +122,11 @@ class TableInfoAndConfigTest {
     manager.change(TABLE, AttachmentKind.SETTING,
         _ -> List.of(AttachmentEdit.put(EVENTS, Bytes.of(new byte[]{1, 'E', 'x'}))));
     EventSettings settings = new EventSettings(Settings.of(NodeSettings.SPEC, EVENTS + "=KA"), topology,
-        manager, cluster.store(1)::tellExpired);
+        cluster.store(1)::tellExpired);
     assertThat(settings.text(TABLE)).isEqualTo("Ex");
-    settings.set(TABLE, "");
+    manager.change(TABLE, AttachmentKind.SETTING,
+        _ -> List.of(AttachmentEdit.put(EVENTS, Bytes.of(new byte[]{1}))));
+    settings.changed(TABLE);
     assertThat(settings.isOn(TABLE)).isFalse();
     manager.change(TABLE, AttachmentKind.SETTING,
         _ -> List.of(AttachmentEdit.put(EVENTS, Bytes.of(new byte[]{2, 'E', 'x'}))));

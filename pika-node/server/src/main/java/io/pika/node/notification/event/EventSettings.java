@@ -1,21 +1,21 @@
 package io.pika.node.notification.event;
 
-import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Attachment;
-import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Table;
+import io.pika.core.model.TableSetting;
+import io.pika.core.model.Tenant;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.AttachmentsChange;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
-import io.pika.node.control.Attachments;
 import io.pika.node.settings.EventClasses;
 import io.pika.node.settings.NodeSettings;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -23,18 +23,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The value of notify-keyspace-events for each table: its own, which the manager stores as an attachment, or else the node's. Any thread.
- *
- * <pre>attachment: | version u8 | letters |</pre>
- */
+/** The value of notify-keyspace-events for each table: its own, that of its shared server, or else the node's. Any thread. */
 public final class EventSettings {
   public static final String NAME = NodeSettings.NOTIFY_KEYSPACE_EVENTS.name();
   private static final Logger LOG = LoggerFactory.getLogger(EventSettings.class);
-  private static final String VERSION = "\1";
 
   private final Topology topology;
-  private final Attachments attachments;
   private final Consumer<Boolean> expiryEvents;
   private final Map<Integer, Value> tables = new ConcurrentHashMap<>();
   private volatile Value node = Value.of("");
@@ -51,15 +45,14 @@ public final class EventSettings {
   }
 
   /** @param expiryEvents told whether any table publishes the expiry of keys */
-  public EventSettings(Settings settings, Topology topology, Attachments attachments,
+  public EventSettings(Settings settings, Topology topology,
       Consumer<Boolean> expiryEvents) {
     this.topology = topology;
-    this.attachments = attachments;
     this.expiryEvents = expiryEvents;
     settings.onChange(NodeSettings.NOTIFY_KEYSPACE_EVENTS, this::setDefault);
     topology.listen(this::topologyChanged);
     setDefault(settings.get(NodeSettings.NOTIFY_KEYSPACE_EVENTS));
-    reload(topology.tables().stream().map(Table::id));
+    reload(topology.attachments().stream().map(AttachmentsChange::table));
   }
 
   /** A hot path. */
@@ -82,7 +75,15 @@ public final class EventSettings {
   }
 
   private Value value(int table) {
-    return tables.isEmpty() ? node : tables.getOrDefault(table, node);
+    if (tables.isEmpty()) {
+      return node;
+    }
+    Value own = tables.get(table);
+    return own == null ? tables.getOrDefault(topology.holder(table), node) : own;
+  }
+
+  public boolean publishesExpiry(int table) {
+    return value(table).publishesExpiry();
   }
 
   /** Whether the cluster's feature level allows a value per table. */
@@ -90,18 +91,9 @@ public final class EventSettings {
     return topology.config().featureLevel() >= FeatureLevel.SERVERLESS;
   }
 
-  /** Blocks on the manager, unless the table has this value already: applications set it at every start. */
-  public Attachments.Outcome set(int table, String letters) throws InterruptedException {
-    Bytes content = Bytes.of(VERSION + letters);
-    Attachments.Outcome outcome = attachments.change(table, AttachmentKind.SETTING, now -> {
-      Attachment stored = now.get(NAME);
-      return stored != null && stored.content().equals(content)
-          ? List.of()
-          : List.of(AttachmentEdit.put(NAME, content));
-    });
-    // The topology shows a change before its listeners have run.
-    reload(Stream.of(table));
-    return outcome;
+  /** After a change by this node: the topology shows it before its listeners have run. */
+  public void changed(int table) {
+    reload(Stream.of(table, topology.holder(table)));
   }
 
   private void setDefault(String letters) {
@@ -110,7 +102,10 @@ public final class EventSettings {
   }
 
   private void topologyChanged(TopologyChange change) {
-    Collection<Integer> removed = change.snapshot() ? List.copyOf(tables.keySet()) : change.removedTables();
+    Collection<Integer> removed = change.snapshot()
+        ? List.copyOf(tables.keySet())
+        : Stream.concat(change.removedTables().stream(),
+            change.removedTenants().stream().map(Tenant::serverScope)).toList();
     if (!removed.isEmpty() || !change.attachments().isEmpty()) {
       reload(Stream.concat(removed.stream(), change.attachments().stream().map(AttachmentsChange::table)));
     }
@@ -126,9 +121,9 @@ public final class EventSettings {
     if (stored == null) {
       return null;
     }
-    String content = stored.content().utf8();
-    if (content.startsWith(VERSION) && EventClasses.isValid(content.substring(1))) {
-      return Value.of(content.substring(1));
+    Optional<String> letters = TableSetting.decode(stored).filter(EventClasses::isValid);
+    if (letters.isPresent()) {
+      return Value.of(letters.get());
     }
     LOG.error("Ignoring {} of table {}: a newer version wrote it; upgrade this node", NAME, table);
     return null;

@@ -6,6 +6,7 @@ import io.pika.node.notification.pubsub.PubSub;
 import io.pika.node.settings.EventClasses;
 import io.pika.node.store.api.KeyEvent;
 import io.pika.node.store.api.KeySpace;
+import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.io.ByteArrayOutputStream;
@@ -61,6 +62,11 @@ public final class KeyEvents {
         case EXPIRY_CLEARED -> keys.announce(GENERIC, "persist", key.array());
         case RENAMED_FROM -> keys.announce(GENERIC, "rename_from", key.array());
         case RENAMED_TO -> keys.announce(GENERIC, "rename_to", key.array());
+        case NOT_GROWN -> {
+          if (request.command() == Command.XADD) {
+            keys.announce('t', "xtrim", key.array());
+          }
+        }
         case DELETED -> {
           if (name != null && name.isOfElements() && !changes.contains(ObservedKeySpace.Change.WRITTEN)) {
             keys.announce(name.type(), name.text(), key.array());

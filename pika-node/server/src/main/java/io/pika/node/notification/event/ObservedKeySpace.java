@@ -21,7 +21,9 @@ final class ObservedKeySpace extends WrappedKeySpace {
     /** Its value or one of its elements was written. */
     WRITTEN,
     /** It was written together with an instant at which it goes. */
-    WRITTEN_WITH_EXPIRY, EXPIRY_SET, EXPIRY_CLEARED, RENAMED_FROM, RENAMED_TO, DELETED
+    WRITTEN_WITH_EXPIRY, EXPIRY_SET, EXPIRY_CLEARED, RENAMED_FROM, RENAMED_TO, DELETED,
+    /** A stream was written and has no more entries than before. */
+    NOT_GROWN
   }
 
   /** In the order of the first change of each. */
@@ -59,8 +61,12 @@ final class ObservedKeySpace extends WrappedKeySpace {
 
   @Override
   public void put(byte[] key, Entry entry) {
-    if (keys.find(key) == null) {
+    Entry before = keys.find(key);
+    if (before == null) {
       note(key, Change.MADE);
+    }
+    if (entry.type() == Entry.STREAM && entry.head().size() <= streamLength(before)) {
+      note(key, Change.NOT_GROWN);
     }
     keys.put(key, entry);
     noteCollection(key, entry);
@@ -70,6 +76,10 @@ final class ObservedKeySpace extends WrappedKeySpace {
     if (entry.expires()) {
       note(key, Change.WRITTEN_WITH_EXPIRY);
     }
+  }
+
+  private static long streamLength(@Nullable Entry entry) {
+    return entry == null || entry.type() != Entry.STREAM ? 0 : entry.head().size();
   }
 
   @Override

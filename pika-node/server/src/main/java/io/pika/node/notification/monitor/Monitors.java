@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.core.model.NodeInfo;
+import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
 import io.pika.node.notification.feed.Feed;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reports commands at the node that received them, and delivers those of all nodes to this node's MONITOR clients. Any thread. */
 public final class Monitors implements Feed.Producers, MeterBinder {
@@ -74,7 +76,9 @@ public final class Monitors implements Feed.Producers, MeterBinder {
 
   @Override
   public Set<Integer> nodes(Table table) {
-    return topology.nodes().stream().filter(NodeInfo::acceptsClients).map(NodeInfo::id)
+    // Compute nodes report the commands of scripts.
+    return Stream.concat(topology.nodes().stream().filter(NodeInfo::acceptsClients).map(NodeInfo::id),
+        table.ranges().stream().map(SlotRange::leader).filter(node -> node != SlotRange.NO_LEADER))
         .collect(Collectors.toSet());
   }
 

@@ -16,6 +16,7 @@ import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.routing.ReplyReader;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -111,28 +112,32 @@ public final class OtherNodes {
    */
   public void ask(int table, Request request, Consumer<List<Reply>> whenAll) {
     Answers answers = new Answers(whenAll);
-    List<Integer> compute = computeNodes(table, request);
+    Map<Integer, Integer> compute = computeNodes(table, request);
     for (NodeInfo node : topology.nodes()) {
-      if (node.id() != self && (node.acceptsClients() || compute.contains(node.id()))) {
+      if (node.id() != self && (node.acceptsClients() || compute.containsKey(node.id()))) {
         Other other = others.computeIfAbsent(node.id(), any -> new Other());
-        send(node.id(), other, table, request, answers);
+        send(node.id(), other, compute.getOrDefault(node.id(), table), request, answers);
       }
     }
     answers.arrived();
   }
 
-  /** A table's own compute nodes have no subscribers, but they cache and run the table's scripts. */
-  private List<Integer> computeNodes(int id, Request request) {
+  /** Compute nodes have no subscribers, but they cache and run scripts. Each is mapped to a table of the same scope that it knows. */
+  private Map<Integer, Integer> computeNodes(int id, Request request) {
     Table table = topology.table(id);
     boolean aboutScripts = request.command() == Command.SCRIPT || request.command() == Command.FUNCTION;
-    if (!aboutScripts || table == null || !table.isServerless()) {
-      return List.of();
+    if (!aboutScripts || table == null) {
+      return Map.of();
     }
+    Map<Integer, Integer> nodes = new HashMap<>();
     // A tenant's node keeps the scripts of a table that has suspended.
-    return request.subCommand() == SubCommand.SCRIPT_FLUSH && table.tenant() != Tenant.DEFAULT_ID
-        ? topology.tablesOf(table.tenant()).stream().flatMap(each -> each.computeNodes().stream()).distinct()
-            .toList()
-        : table.computeNodes();
+    if (request.subCommand() == SubCommand.SCRIPT_FLUSH && table.tenant() != Tenant.DEFAULT_ID) {
+      topology.tablesOf(table.tenant())
+          .forEach(each -> each.computeNodes().forEach(node -> nodes.put(node, id)));
+    }
+    topology.sameScope(table)
+        .forEach(each -> each.computeNodes().forEach(node -> nodes.put(node, each.id())));
+    return nodes;
   }
 
   private void send(int node, Other other, int table, Request request, Answers answers) {

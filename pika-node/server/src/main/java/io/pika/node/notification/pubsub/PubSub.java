@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -44,7 +45,7 @@ public final class PubSub {
   public PubSub(Topology topology, OtherNodes others, long maxReplyBytes) {
     this.others = others;
     this.maxReplyBytes = maxReplyBytes;
-    this.subscriptions = new Subscriptions(new PatternBudgets(topology)::forRequest);
+    this.subscriptions = new Subscriptions(new PatternBudgets(topology)::forRequest, topology::scope);
     topology.listen(change -> outboxes.keySet().removeIf(line -> topology.table(line.table) == null));
   }
 
@@ -86,6 +87,17 @@ public final class PubSub {
       replies.addFirst(here);
       done.accept(merged(request, replies));
     });
+  }
+
+  /** How many would get the message of a PUBLISH or SPUBLISH on all nodes. Blocks for up to {@code broadcast-timeout}. */
+  public long receivers(int table, Request publish) {
+    CompletableFuture<Reply> sum = new CompletableFuture<>();
+    run(table, Request.of(publish.arg(0), publish.arg(1)), () -> {}, sum::complete);
+    return sum.join() instanceof Reply.Int(long count) ? count : 0;
+  }
+
+  public boolean hasOtherNodes() {
+    return !others.isEmpty();
   }
 
   /** Publishes what no client has said. Nobody waits for anything. */
@@ -153,8 +165,14 @@ public final class PubSub {
     };
   }
 
-  /** A client's request has one message, an {@link Outbox}'s has several. */
+  /** A client's request has one message, an {@link Outbox}'s has several, and that of {@link #receivers} only a channel. */
   private long publish(int table, boolean toShard, Request request) {
+    if (request.size() == 2) {
+      Bytes channel = Bytes.of(request.arg(1));
+      return toShard
+          ? subscriptions.listeners(table, ChannelKind.SHARD, channel)
+          : subscriptions.receivers(table, channel);
+    }
     long listeners = 0;
     for (int i = 1; i + 1 < request.size(); i += 2) {
       Bytes channel = Bytes.of(request.arg(i));

@@ -7,4 +7,9 @@ public interface Subscriber {
    * reach the client in that order.
    */
   void deliver(Message message);
+
+  /** The number of the table that this subscriber's index 0 stands for. */
+  default int databaseZero() {
+    return 0;
+  }
 }

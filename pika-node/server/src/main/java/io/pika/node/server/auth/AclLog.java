@@ -1,7 +1,6 @@
 package io.pika.node.server.auth;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.core.model.Table;
 import io.pika.node.acl.Denial;
 import io.pika.node.acl.UserReplies;
 import io.pika.node.command.script.UserScript;
@@ -42,7 +41,7 @@ public final class AclLog {
 
   public void denied(Session session, Request request, Denial denial) {
     String user = session.user();
-    add(session.table(), fact(denial, context(session), user == null ? TableUsers.DEFAULT : user, request),
+    add(session.scope(), fact(denial, context(session), user == null ? TableUsers.DEFAULT : user, request),
         session.clientInfo());
   }
 
@@ -68,13 +67,13 @@ public final class AclLog {
         Bytes.of(Arrays.copyOf(object, Math.min(object.length, MAX_TEXT))));
   }
 
-  /** @param table where the password did not fit */
-  public void loginRefused(Session session, Table table, String user) {
+  /** @param scope where the password did not fit */
+  public void loginRefused(Session session, int tenant, int scope, String user) {
     // The description of another tenant's connection would name its table and user.
-    String client = table.tenant() == session.tenant()
+    String client = tenant == session.tenant()
         ? session.clientInfo()
         : "addr=" + Addresses.text(session.address());
-    add(table.id(), fact("auth", context(session), user, new byte[]{'A', 'U', 'T', 'H'}), client);
+    add(scope, fact("auth", context(session), user, new byte[]{'A', 'U', 'T', 'H'}), client);
   }
 
   private void add(int table, Fact fact, String client) {

@@ -42,6 +42,15 @@ public final class CommandChecks {
   private static final Set<String> HANDSHAKE = Set.of("info", "client|setname", "client|getname",
       "client|setinfo");
 
+  private static final Set<SubCommand> OF_THE_SERVER = EnumSet.of(SubCommand.ACL_SETUSER,
+      SubCommand.ACL_DELUSER,
+      SubCommand.FUNCTION_LOAD, SubCommand.FUNCTION_DELETE, SubCommand.FUNCTION_FLUSH,
+      SubCommand.FUNCTION_RESTORE, SubCommand.SCRIPT_FLUSH,
+      SubCommand.CLIENT_KILL);
+  private static final Reply.Err ONE_DATABASE = Reply
+      .error(
+          "NOPERM this command applies to all of the tenant's databases; log in with the tenant's password or as an ACL user");
+
   private final TableAccess access;
   private final TableUsers users;
   private final Denials denials;
@@ -69,7 +78,8 @@ public final class CommandChecks {
   /** The session's table, if nothing but an ACL rule would refuse or queue a command on one key; else null. */
   public @Nullable Table tableIfUnchecked(Session session) {
     boolean isPlain = session.queue() == null && !session.isSubscriber();
-    return isPlain && gate.isOpen() && admits(session) ? access.find(session.table()) : null;
+    Table table = isPlain && gate.isOpen() && admits(session) ? access.find(session.table()) : null;
+    return table == null || session.hasLost(table) ? null : table;
   }
 
   /** The session's current ACL rules. What they do not admit goes to {@link #refusal}, which decides and logs. */
@@ -101,6 +111,7 @@ public final class CommandChecks {
         : refusal;
     refusal = refusal == null ? allowedInTransaction(session, row) : refusal;
     refusal = refusal == null ? permitted(session, request) : refusal;
+    refusal = refusal == null ? confined(session, request) : refusal;
     refusal = refusal == null ? subscriber(session, command, row) : refusal;
     refusal = refusal == null ? served(row) : refusal;
     refusal = refusal == null ? opened(session, request, command) : refusal;
@@ -109,12 +120,12 @@ public final class CommandChecks {
 
   /** Whether a request that has passed the checks must be offered again, because its database is being created. */
   public boolean awaitsDatabase(Session session, Request request) {
-    return session.table() == Session.NO_TABLE && session.ownerHash() != null
+    return session.table() == Session.NO_TABLE && session.opensDatabases()
         && Databases.needsTable(session, request);
   }
 
   private Reply.@Nullable Err opened(Session session, Request request, Command command) {
-    if (session.table() != Session.NO_TABLE || session.ownerHash() == null
+    if (session.table() != Session.NO_TABLE || !session.opensDatabases()
         || (needsNoLogin(command) && !Databases.needsTable(session, request))) {
       return null;
     }
@@ -168,6 +179,13 @@ public final class CommandChecks {
 
   private static Reply.@Nullable Err allowedInTransaction(Session session, CommandSpec row) {
     return session.queue() != null && row.has(Flag.NO_MULTI) ? NOT_IN_TRANSACTION : null;
+  }
+
+  /** The password of one database must not create a user for all sixteen, or change what runs in them. */
+  private static Reply.@Nullable Err confined(Session session, Request request) {
+    return session.sharesServer() && !session.opensDatabases() && OF_THE_SERVER.contains(request.subCommand())
+        ? ONE_DATABASE
+        : null;
   }
 
   private Reply.@Nullable Err permitted(Session session, Request request) {

@@ -49,6 +49,17 @@ public final class ConnectionQuotas {
     return null;
   }
 
+  /** Moves the count of a session that is logged in already to another table of its tenant, whatever the limit. */
+  public synchronized void move(Session session, @Nullable Table table) {
+    Placement before = sessions.get(session);
+    if (before != null) {
+      Placement after = new Placement(before.tenant, table == null ? Session.NO_TABLE : table.id());
+      count(before, -1);
+      count(after, 1);
+      sessions.put(session, after);
+    }
+  }
+
   public synchronized void release(Session session) {
     Placement placement = sessions.remove(session);
     if (placement != null) {

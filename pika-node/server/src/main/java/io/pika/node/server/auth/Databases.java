@@ -6,7 +6,7 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.node.server.session.Session;
-import io.pika.node.server.spi.DatabaseCreator;
+import io.pika.node.server.spi.ManagerDatabases;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -40,12 +40,12 @@ public final class Databases {
 
   private final TableAccess access;
   private final ConnectionQuotas quotas;
-  private final DatabaseCreator creator;
+  private final ManagerDatabases creator;
   private final Duration timeout;
   private final Ticker clock;
   private final Cache<Key, Creation> creations;
 
-  public Databases(TableAccess access, ConnectionQuotas quotas, DatabaseCreator creator, Duration timeout,
+  public Databases(TableAccess access, ConnectionQuotas quotas, ManagerDatabases creator, Duration timeout,
       Ticker clock) {
     this.access = access;
     this.quotas = quotas;
@@ -74,7 +74,7 @@ public final class Databases {
     Key key = new Key(session.tenant(), session.database());
     Table table = access.database(key.tenant, key.database);
     if (table == null || table.state() == TableState.CREATING) {
-      return needsTable(session, request) ? creations.get(key, Creation::new).poll() : null;
+      return needsTable(session, request) ? create(key.tenant, key.database) : null;
     }
     creations.invalidate(key);
     Reply.Err full = quotas.acquire(session, key.tenant, table);
@@ -83,6 +83,11 @@ public final class Databases {
       return access.refusal(session);
     }
     return needsTable(session, request) || request.command() == Command.DBSIZE ? full : null;
+  }
+
+  /** Asks for a database that does not exist. Called again until it does. Returns the reason why it never will, if any. */
+  public Reply.@Nullable Err create(int tenant, int database) {
+    return creations.get(new Key(tenant, database), Creation::new).poll();
   }
 
   /** Shared by all connections that wait for one database, with at most one call in flight. */

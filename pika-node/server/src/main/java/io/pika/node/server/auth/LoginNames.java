@@ -27,6 +27,10 @@ public final class LoginNames {
   public record TableUser(@Nullable Table table, @Nullable String user,
       PasswordChecks.Candidate candidate) implements Principal {}
 
+  /** An ACL user of a tenant's shared databases. The database is the one in the user name, if it has one. */
+  public record ServerUser(Tenant tenant, String user, @Nullable Integer database,
+      PasswordChecks.Candidate candidate) implements Principal {}
+
   private final TableAccess access;
   private final TableUsers users;
 
@@ -50,7 +54,10 @@ public final class LoginNames {
       return principals;
     }
     principals.addAll(endpoint == null ? global(session, name) : atEndpoint(session, endpoint, name));
-    if (current != null && !users.set(current.id()).all().isEmpty()) {
+    Tenant sharing = session.sharesServer() ? access.tenant(session) : null;
+    if (sharing != null && !users.set(session.scope()).all().isEmpty()) {
+      principals.add(serverUser(session, sharing, name, null));
+    } else if (current != null && !users.set(current.id()).all().isEmpty()) {
       principals.add(tableUser(session, current, current.name(), name));
     } else if (mayPrecedeSelect(session, name)) {
       principals.add(tableUser(session, access.selected(session, "0"), endpoint + "/" + name + "@0", name));
@@ -98,9 +105,33 @@ public final class LoginNames {
   private List<Principal> inTenant(Session session, String tenantName, String name) {
     Tenant tenant = access.tenant(tenantName);
     String table = tablePart(name);
-    Principal user = tableUser(session, tenant == null ? null : access.find(tenant, table),
-        tenantName + "/" + table, userPart(name));
-    return name.contains("@") ? List.of(user) : List.of(user, owner(session, tenantName, table));
+    Table found = tenant == null ? null : access.find(tenant, table);
+    String userName = userPart(name);
+    int database = found == null ? TableAccess.number(table) : found.database();
+    boolean shares = tenant != null && tenant.sharedDatabases();
+    if (tenant != null && shares && userName != null && database >= 0 && database < Tenant.DATABASES) {
+      return List.of(serverUser(session, tenant, userName, database));
+    }
+    Principal user = tableUser(session, found, tenantName + "/" + table, userName);
+    if (name.contains("@")) {
+      return List.of(user);
+    }
+    Principal owner = owner(session, tenantName, table);
+    if (tenant == null || !shares || users.find(Tenant.serverScope(tenant.id()), name) == null) {
+      return List.of(user, owner);
+    }
+    // It takes the place of a table without a password, which nobody could log in to.
+    Principal ofServer = serverUser(session, tenant, name, null);
+    return user.candidate().secret() == null ? List.of(ofServer, owner) : List.of(user, ofServer, owner);
+  }
+
+  private ServerUser serverUser(Session session, Tenant tenant, String name, @Nullable Integer database) {
+    User known = users.find(Tenant.serverScope(tenant.id()), name);
+    PasswordChecks.Secret secret = known != null && known.isEnabled() && access.allows(session, tenant.id())
+        ? PasswordChecks.Secret.of(tenant, name, known)
+        : null;
+    return new ServerUser(tenant, name, database,
+        new PasswordChecks.Candidate(tenant.name() + "/" + (database == null ? name : database), secret));
   }
 
   private static String tablePart(String name) {

@@ -106,6 +106,12 @@ public final class PasswordChecks {
           user.passwordHashes());
     }
 
+    /** A user of a tenant's shared databases. */
+    public static Secret of(Tenant tenant, String name, User user) {
+      return new Secret(Tenant.serverScope(tenant.id()) + "/" + name, user.takesAnyPassword(), Form.SHA_256,
+          user.passwordHashes());
+    }
+
     private boolean isFast() {
       return form == Form.ITSELF && hashes.size() == 1 && GeneratedPassword.isFastHash(hashes.getFirst());
     }

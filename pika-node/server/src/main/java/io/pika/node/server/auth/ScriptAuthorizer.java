@@ -28,6 +28,6 @@ public final class ScriptAuthorizer implements ScriptUsers {
   @Override
   public void denied(int table, UserScript script, Request call, Denial denial) {
     statistics.commandsDenied.increment();
-    log.deniedInScript(table, script, call, denial);
+    log.deniedInScript(users.scope(table), script, call, denial);
   }
 }

@@ -48,8 +48,11 @@ public final class TableAccess {
     }
     if (session.tenant() != Tenant.DEFAULT_ID) {
       Reply.Err refusal = tenantRefusal(session);
-      if (refusal != null || session.table() == Session.NO_TABLE) {
+      if (refusal != null) {
         return refusal;
+      }
+      if (session.table() == Session.NO_TABLE) {
+        return session.user() != null && users.isGone(session) ? NO_AUTH : null;
       }
     }
     Table table = find(session.table());
@@ -119,7 +122,7 @@ public final class TableAccess {
   /** A table of the default tenant: by name, or by index where there is no such name. */
   public @Nullable Table find(String nameOrIndex) {
     Table named = notDropping(topology.table(nameOrIndex));
-    Table table = named != null ? named : find(number(nameOrIndex));
+    Table table = named != null ? named : database(Tenant.DEFAULT_ID, number(nameOrIndex));
     return table != null && table.tenant() == Tenant.DEFAULT_ID ? table : null;
   }
 
@@ -131,8 +134,7 @@ public final class TableAccess {
     return table != null && table.tenant() == tenant.id() ? table : null;
   }
 
-  @Nullable
-  Table database(int tenant, int number) {
+  public @Nullable Table database(int tenant, int number) {
     return notDropping(topology.database(tenant, number));
   }
 
@@ -172,14 +174,21 @@ public final class TableAccess {
 
   /** The table that an argument of SELECT means. Some clients send SELECT 0 for a URL that ends in /0 or names no database. */
   public @Nullable Table selected(Session session, String nameOrIndex) {
-    if (nameOrIndex.equals("0") && session.databaseZero() != Session.FIRST_TABLE) {
-      return find(session.databaseZero());
+    Session.Named zero = session.databaseZero();
+    if (nameOrIndex.equals("0") && zero != null) {
+      return database(zero.tenant(), zero.database());
     }
     if (usesDefaultTenant(session)) {
       return find(nameOrIndex);
     }
     Tenant tenant = tenant(session);
     return tenant == null ? null : find(tenant, nameOrIndex);
+  }
+
+  /** Whether a database index in a command means the session's own table. */
+  public boolean isCurrent(Session session, long index) {
+    Session.Named zero = session.databaseZero();
+    return (index == 0 && zero != null ? zero.database() : index) == session.database();
   }
 
   private static @Nullable Table notDropping(@Nullable Table table) {

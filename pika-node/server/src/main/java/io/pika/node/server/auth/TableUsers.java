@@ -41,7 +41,12 @@ public final class TableUsers {
   }
 
   public AttachmentSet set(int table) {
-    return topology.attachments(table, AttachmentKind.USER);
+    return topology.attachments(holder(table), AttachmentKind.USER);
+  }
+
+  /** Where a table's users are attached. */
+  public int holder(int table) {
+    return topology.holder(table);
   }
 
   /** Null: there is none of that name; {@link #DEFAULT} is none of these. */
@@ -78,14 +83,18 @@ public final class TableUsers {
     if (name == null) {
       return null;
     }
-    AttachmentSet now = set(session.table());
+    AttachmentSet now = topology.attachments(session.holder(), AttachmentKind.USER);
     if (session.judgedBy() != now) {
-      session.judge(now, Objects.requireNonNullElse(withBudget(session.table(), in(now, name)), GONE));
+      session.judge(now, Objects.requireNonNullElse(withBudget(session.holder(), in(now, name)), GONE));
     }
     return session.judge();
   }
 
   public boolean isGone(Session session) {
     return of(session) == GONE;
+  }
+
+  int scope(int table) {
+    return topology.scope(table);
   }
 }

@@ -5,6 +5,7 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.ReplyReader;
 import io.pika.proxy.routing.ReplySink;
+import io.pika.proxy.routing.RouteErrors;
 import io.pika.proxy.routing.Waits;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -78,7 +79,9 @@ public final class BlockedClient implements ReplySink {
     if (timeout != null) {
       timeout.cancel(false);
     }
-    if (insteadOfNothing != null && ReplyReader.isNothing(reply)) {
+    if (cancelled && RouteErrors.SWITCHED.equals(reply)) {
+      pending.complete(insteadOfNothing == null ? Reply.NULL_ARRAY : insteadOfNothing);
+    } else if (insteadOfNothing != null && ReplyReader.isNothing(reply)) {
       reply.release();
       pending.complete(insteadOfNothing);
     } else {

@@ -8,6 +8,8 @@ import io.pika.proxy.protocol.Flag;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.RouteErrors;
 import io.pika.proxy.routing.Waits;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Commands that may wait, at the session's node: it keeps the time and ends the waiting, the slot's leader keeps the
@@ -15,9 +17,11 @@ import io.pika.proxy.routing.Waits;
  */
 public final class BlockingDispatcher {
   private final Waits waits;
+  private final LongSupplier nanoTime;
   private final CrossSlotWaits crossSlot;
 
-  public BlockingDispatcher(Waits waits, CrossSlotWaits crossSlot) {
+  public BlockingDispatcher(Waits waits, CrossSlotWaits crossSlot, LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
     this.crossSlot = crossSlot;
     this.waits = waits;
   }
@@ -64,19 +68,28 @@ public final class BlockingDispatcher {
       reply.complete(RouteErrors.DROPPED);
       return;
     }
+    long timeoutMs = timeoutMs(request);
+    if (reply.isBlocking() && timeoutMs > 0) {
+      // It has waited at the table that this one has replaced.
+      timeoutMs = Math.max(1,
+          timeoutMs - TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - reply.startedNanos()));
+    }
     reply.markBlocking();
     int protocol = connection.session().protocol();
     BlockedClient client = new BlockedClient(connection, reply);
     connection.waiting(client);
-    client.begin(waits.begin(table, request, protocol, answer -> {
+    Waits.Wait wait = waits.begin(table, request, protocol, answer -> {
       // Its keys are in several slots, from the start or since a split.
       if (RouteErrors.CROSS_SLOT.equals(answer)) {
+        reply.endTurn();
         connection.batch()
             .execute(() -> client.restart(resolved -> crossSlot.begin(table, resolved, protocol, client)));
       } else {
         client.reply(answer);
       }
-    }), timeoutMs(request));
+    });
+    var _ = wait.queued().thenRun(reply::endTurn);
+    client.begin(wait, timeoutMs);
     if (connection.hasHungUp()) {
       client.end(BlockedClient.End.AS_TIMEOUT);
     }

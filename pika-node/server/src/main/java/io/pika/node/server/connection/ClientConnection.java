@@ -20,6 +20,8 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestLimits;
 import io.pika.proxy.protocol.SubCommand;
+import io.pika.proxy.routing.RouteErrors;
+import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +79,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   private String lastCommand = "NULL";
   /** {@link EventLoopBatcher} has it among those whose turn is about to end. */
   boolean isReady;
+  /** Of the request that is held until those before it on other connections have run. */
+  WakeOrder.@Nullable Turn turn;
 
   public ClientConnection(ServerContext server, Channel channel, CommandBatch batch, Topology topology,
       Meters meters) {
@@ -85,7 +89,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     this.id = server.connections().nextId();
     this.connectedAtNanos = server.nanoTime().getAsLong();
     this.lastActiveNanos = connectedAtNanos;
-    this.session = new Session(Addresses.isLoopback(channel.remoteAddress()));
+    this.session = new Session(
+        !ProxyProtocol.isProxied(channel) && Addresses.isLoopback(channel.remoteAddress()));
     this.replies = new ReplyQueue(channel, session, meters.connect(session::table), this);
     this.outputWatch = new OutputLimiter(server, this, replies::isFetchHeldUp);
     this.input = new ClientInput(server.inputBudget());
@@ -229,6 +234,30 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     back();
   }
 
+  @Override
+  public void routeAgain(PendingReply pending) {
+    channel.eventLoop().execute(() -> EventLoopBatcher.guarded(this, _ -> {
+      if (channel.isOpen()) {
+        back(() -> server.dispatcher().runAgain(this, pending));
+      } else {
+        pending.complete(RouteErrors.DROPPED);
+      }
+    }));
+  }
+
+  /** See {@link TableSwitches}. Returns whether the session has moved. */
+  boolean followTable() {
+    boolean moved = server.dispatcher().switches().follow(this);
+    batchTable = moved ? null : batchTable;
+    return moved;
+  }
+
+  @Override
+  public int databaseZero() {
+    Session.Named zero = session.databaseZero();
+    return zero == null ? 0 : zero.database();
+  }
+
   /** Dispatches what was left lying for streaks, and is not taken by them. */
   void afterStreaks() {
     if (streaks.isDue()) {
@@ -332,6 +361,13 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         scheduleResume(next == Dispatcher.Next.WHEN_ADMITTED ? replies.meter().pauseMs() : PAUSE_CHECK_MS);
         yield false;
       }
+      case IN_ITS_TURN -> {
+        input.hold(request);
+        paused = true;
+        var _ = Objects.requireNonNull(turn).ready().thenRunAsync(() -> scheduleResume(0),
+            channel.eventLoop());
+        yield false;
+      }
       case CLOSE -> {
         end();
         yield false;
@@ -356,6 +392,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     PendingReply place = new PendingReply(replies, request, session.table(), lastActiveNanos,
         !session.takesReply());
     replies.add(place);
+    place.turn(turn);
+    turn = null;
     pendingBytes += request.rawLength();
     if (!place.isPublishing()) {
       unansweredCommands++;
@@ -521,6 +559,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   public void channelInactive(ChannelHandlerContext context) {
     ending = true;
     unblock(BlockedClient.End.AS_TIMEOUT);
+    if (turn != null) {
+      turn.end();
+    }
     server.connections().remove(this);
     messages.close();
     batch.discard();
@@ -591,6 +632,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   }
 
   public String address() {
-    return Addresses.text(session.isRelayed() ? session.address() : channel.remoteAddress());
+    return Addresses.text(session.isRelayed() ? session.address() : ProxyProtocol.clientAddress(channel));
   }
 }

@@ -1,5 +1,6 @@
 package io.pika.node.server.connection;
 
+import io.pika.core.topology.Topology;
 import io.pika.node.server.auth.ConnectionQuotas;
 import io.pika.node.server.session.Session;
 import java.util.Collection;
@@ -21,13 +22,16 @@ public final class ClientConnections {
   private final AtomicLong lastId = new AtomicLong();
   private final AtomicInteger count = new AtomicInteger();
   private final ConnectionGuard guard;
+  private final Topology topology;
   private final ConnectionQuotas quotas;
   private final LongSupplier nanoTime;
   private final long startedNanos;
   private volatile int most;
 
   /** @param most connections at a time (maxclients) */
-  public ClientConnections(int most, ConnectionGuard guard, ConnectionQuotas quotas, LongSupplier nanoTime) {
+  public ClientConnections(int most, ConnectionGuard guard, ConnectionQuotas quotas, Topology topology,
+      LongSupplier nanoTime) {
+    this.topology = topology;
     this.most = most;
     this.guard = guard;
     this.quotas = quotas;
@@ -78,11 +82,11 @@ public final class ClientConnections {
     }
   }
 
-  /** Null if the table has no such client. */
+  /** Null if the scope has no such client. */
   @Nullable
-  ClientConnection find(int table, long id) {
+  ClientConnection find(int scope, long id) {
     ClientConnection found = byId.get(id);
-    return found != null && found.session().table() == table ? found : null;
+    return found != null && found.session().scope() == scope ? found : null;
   }
 
   public int size() {
@@ -97,17 +101,18 @@ public final class ClientConnections {
     return byId.values().stream().map(ClientConnection::outputWatch);
   }
 
-  /** The tables that clients are on. */
-  public Set<Integer> tables() {
-    return byId.values().stream().map(connection -> connection.session().table()).collect(Collectors.toSet());
+  /** The scopes that clients are in. */
+  public Set<Integer> scopes() {
+    return byId.values().stream().map(connection -> connection.session().scope()).collect(Collectors.toSet());
   }
 
-  /** Those that are on a table, the oldest first. */
+  /** Those that are on a table or another one of its scope, the oldest first. */
   public List<ClientConnection> on(int table) {
     if (table == Session.NO_TABLE) {
       return List.of();
     }
-    return byId.values().stream().filter(connection -> connection.session().table() == table)
+    int scope = topology.scope(table);
+    return byId.values().stream().filter(connection -> connection.session().scope() == scope)
         .sorted(Comparator.comparingLong(ClientConnection::id)).toList();
   }
 }

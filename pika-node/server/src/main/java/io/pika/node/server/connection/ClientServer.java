@@ -41,11 +41,14 @@ public final class ClientServer {
   private final ServerContext context;
   private final String tenantDomain;
   private final Relays relays;
+  private final ProxyProtocol balancers;
   private final ReadBuffers reads = new ReadBuffers(PlatformDependent.maxDirectMemory() / 16);
   private final List<Channel> listeners = new ArrayList<>();
   private volatile boolean stopped;
 
-  public ClientServer(EventLoopGroup loops, ServerContext context, String tenantDomain, Relays relays) {
+  public ClientServer(EventLoopGroup loops, ServerContext context, String tenantDomain, Relays relays,
+      ProxyProtocol balancers) {
+    this.balancers = balancers;
     this.relays = relays;
     this.loops = loops;
     this.context = context;
@@ -69,24 +72,7 @@ public final class ClientServer {
         .childHandler(new ChannelInitializer<>() {
           @Override
           protected void initChannel(Channel channel) {
-            if (!context.connections().guard().accepts(Addresses.source(channel.remoteAddress()))) {
-              // Without a reply over TLS: the handshake is the cost that the limit saves.
-              channel
-                  .writeAndFlush(
-                      Unpooled.copiedBuffer(tls == null ? THROTTLED : "", StandardCharsets.US_ASCII))
-                  .addListener(ChannelFutureListener.CLOSE);
-              return;
-            }
-            keepAlive(channel, keepAliveSeconds.getAsInt());
-            reads.serve(channel);
-            ClientConnection client = connections.apply(channel);
-            client.session().address((InetSocketAddress) channel.remoteAddress());
-            if (tls != null) {
-              tls.add(channel, context.inputBudget());
-              ClientTls.findTenant(channel, tenantDomain, client.session());
-            }
-            relays.accept(channel, client.session()::relayedFor);
-            channel.pipeline().addLast(new TrafficMeter(context.statistics(), client.session()), client);
+            balancers.accept(channel, () -> serve(channel, tls, keepAliveSeconds, connections));
           }
         });
     ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
@@ -95,6 +81,30 @@ public final class ClientServer {
     }
     listeners.add(bound.channel());
     return (InetSocketAddress) bound.channel().localAddress();
+  }
+
+  private void serve(Channel channel, @Nullable ClientTls tls, IntSupplier keepAliveSeconds,
+      Function<Channel, ClientConnection> connections) {
+    if (!context.connections().guard().accepts(Addresses.source(ProxyProtocol.clientAddress(channel)))) {
+      // Without a reply over TLS: the handshake is the cost that the limit saves.
+      channel
+          .writeAndFlush(
+              Unpooled.copiedBuffer(tls == null ? THROTTLED : "", StandardCharsets.US_ASCII))
+          .addListener(ChannelFutureListener.CLOSE);
+      return;
+    }
+    keepAlive(channel, keepAliveSeconds.getAsInt());
+    reads.serve(channel);
+    ClientConnection client = connections.apply(channel);
+    if (ProxyProtocol.clientAddress(channel) instanceof InetSocketAddress address) {
+      client.session().address(address);
+    }
+    if (tls != null) {
+      tls.add(channel, context.inputBudget());
+      ClientTls.findTenant(channel, tenantDomain, client.session());
+    }
+    relays.accept(channel, client.session()::relayedFor);
+    channel.pipeline().addLast(new TrafficMeter(context.statistics(), client.session()), client);
   }
 
   /** As anetKeepAlive of Redis: the first probe after the time, then a third of it between probes. */
@@ -120,11 +130,14 @@ public final class ClientServer {
     });
   }
 
-  /** Disconnects the subscribers that may no longer use their table. */
+  /** Moves sessions after a restore or swap, and disconnects the subscribers that may no longer use their table. */
   public void checkSubscribers() {
-    context.connections().all().stream().filter(each -> each.session().listens())
+    context.connections().all().stream()
+        .filter(each -> each.session().listens() || context.dispatcher().switches().isDue(each.session()))
         .forEach(each -> each.channel().eventLoop().execute(() -> {
-          if (each.session().listens() && !context.dispatcher().admits(each.session())) {
+          each.followTable();
+          if (each.session().listens() && !context.dispatcher().admits(each.session())
+              && !each.followTable()) {
             LOG.info("disconnecting subscriber {}: it no longer has access to its table", each.address());
             each.cut();
           }

@@ -76,7 +76,7 @@ public final class ConnectionGuard implements MeterBinder {
   }
 
   private static String source(ClientConnection connection) {
-    return Addresses.source(connection.channel().remoteAddress());
+    return Addresses.source(ProxyProtocol.clientAddress(connection.channel()));
   }
 
   @Override

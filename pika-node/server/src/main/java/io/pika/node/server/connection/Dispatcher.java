@@ -63,6 +63,8 @@ public final class Dispatcher {
     WHEN_NOT_PAUSED,
     /** The request was not taken: offer it again when the pause of the rate limit is over. */
     WHEN_ADMITTED,
+    /** The request was not taken: offer it again when its {@link WakeOrder} turn has come. */
+    IN_ITS_TURN,
     /** The request was taken and was the last one. */
     CLOSE
   }
@@ -87,12 +89,17 @@ public final class Dispatcher {
   private final IntPredicate keyEventsOn;
   private final Observers observers;
   private final ReadSplitter splitter;
+  private final TableSwitches switches;
+  private final WakeOrder order;
   private final Map<Command, SessionHandler> handlers = new EnumMap<>(Command.class);
 
   /** @param messagesBusy whether a publisher should wait for the answers to what it has published before */
   public Dispatcher(CommandChecks checks, ClientPauses pauses, Statistics statistics, KeyCommands keys,
       Transactions transactions, BlockingDispatcher waiting, BooleanSupplier messagesBusy,
-      IntPredicate keyEventsOn, Observers observers, ReplicaRouter replicas) {
+      IntPredicate keyEventsOn, Observers observers, ReplicaRouter replicas, TableSwitches switches,
+      WakeOrder order) {
+    this.switches = switches;
+    this.order = order;
     this.splitter = new ReadSplitter(replicas, this::runNow);
     this.observers = observers;
     this.keyEventsOn = keyEventsOn;
@@ -146,9 +153,10 @@ public final class Dispatcher {
   /** The same for the frames of a serverless table, whose writer can send keyspace events. */
   @Nullable
   Table tableOfFrames(Session session) {
-    return session.sendsReplies() && !observers.watch(session) && !pauses.holds(session.table(), true)
+    Table table = session.sendsReplies() && !observers.watch(session) && !pauses.holds(session.table(), true)
         ? checks.tableIfUnchecked(session)
         : null;
+    return table != null && order.isClear(table) ? table : null;
   }
 
   /** See {@link KeyCommands#inFrame}. A request that any check might refuse is left to {@link #dispatch}. */
@@ -181,7 +189,7 @@ public final class Dispatcher {
     Command command = request.command();
     if (command == null || !PLAIN.contains(command) || !command.spec().hasArity(request.size())
         || !checks.surelyPermits(connection.session(), request)
-        || hasOtherSlots(connection)) {
+        || hasOtherSlots(connection) || needsTurn(connection) || hasLostTable(connection)) {
       return false;
     }
     ConnectionMeter meter = connection.replies().meter();
@@ -203,14 +211,17 @@ public final class Dispatcher {
       return Next.WHEN_ALL_ANSWERED;
     }
     Session session = connection.session();
+    if (hasLostTable(connection)) {
+      connection.followTable();
+    }
     ConnectionMeter meter = connection.replies().meter();
     if (!meter.prepare()) {
       return Next.WHEN_ADMITTED;
     }
     int table = session.table();
     Reply.Err refusal = checks.refusal(session, request);
-    if (session.table() != table) {
-      // The checks have opened the session's database, whose meter and quotas apply to this request.
+    if (session.table() != table || (refusal != null && connection.followTable())) {
+      // The session is on another table now, whose meter and quotas apply to this request.
       return Next.WHEN_ALL_ANSWERED;
     }
     if (refusal == null && meter.isOverStorageQuota() && StorageQuota.refuses(session, request)) {
@@ -248,7 +259,8 @@ public final class Dispatcher {
         || Router.isOverSeveralSlots(connection.table(), request);
     boolean alone = BARRIERS.contains(command) || SUBSCRIBING.contains(command) || command == Command.WAIT
         || command == Command.WAITAOF || command == Command.PKCOST
-        || command == Command.CONFIG || BlockingDispatcher.mayWait(request) || Observers.starts(request);
+        || command == Command.CONFIG || DatabaseTransfers.isBetweenDatabases(request)
+        || BlockingDispatcher.mayWait(request) || Observers.starts(request);
     boolean mayCrossSlots = !alone && transactions.mayCrossSlots(connection, request);
     if (mayCrossSlots && !connection.replies().isAllAnswered()) {
       return Next.WHEN_ALL_ANSWERED;
@@ -257,6 +269,12 @@ public final class Dispatcher {
         || PUBLISHING.contains(command) && mustWait(connection)
         || hasOtherSlots(connection)) {
       return Next.WHEN_ALL_ANSWERED;
+    }
+    Next held = connection.turn != null || needsTurn(connection)
+        ? awaitTurn(connection, request, command)
+        : null;
+    if (held != null) {
+      return held;
     }
     ReadOrder.Target target = splitter.target(connection, request);
     if (target == ReadOrder.Target.WAIT) {
@@ -285,6 +303,52 @@ public final class Dispatcher {
     return waits || overSlots && !connection.replies().isSettledBy(reply) ? Next.WAIT : Next.GO_ON;
   }
 
+  private boolean needsTurn(ClientConnection connection) {
+    Table table = connection.table();
+    return table != null && !order.isClear(table);
+  }
+
+  /** Null if the request can run now. */
+  private @Nullable Next awaitTurn(ClientConnection connection, Request request, Command command) {
+    Table table = connection.table();
+    boolean usesKeys = command.scope() != Scope.SESSION || command == Command.WATCH || command == Command.MOVE
+        || (command == Command.EXEC && Transactions.runsInSlot(connection.session()));
+    if (connection.turn == null && table != null && usesKeys) {
+      connection.turn = order.enter(connection, table, request);
+    }
+    WakeOrder.Turn turn = connection.turn;
+    if (turn != null && !turn.ready().isDone()) {
+      return Next.IN_ITS_TURN;
+    }
+    Reply.Err failure = turn == null ? null : turn.failure();
+    if (failure == null) {
+      return null;
+    }
+    reject(connection, request, transactions.rejected(connection.session(), command, failure));
+    return Next.GO_ON;
+  }
+
+  private static boolean hasLostTable(ClientConnection connection) {
+    Table table = connection.table();
+    return table != null && connection.session().hasLost(table);
+  }
+
+  TableSwitches switches() {
+    return switches;
+  }
+
+  /** After {@link RouteErrors#SWITCHED}. The request has passed the checks, which a restore does not change. */
+  void runAgain(ClientConnection connection, PendingReply reply) {
+    connection.followTable();
+    reply.moveTo(connection.session().table());
+    Runnable special = reply.afterSwitch();
+    if (special == null) {
+      runNow(connection, reply.request(), reply);
+    } else {
+      special.run();
+    }
+  }
+
   /** A blocked request must not pin its read buffer, which may be far larger and is no longer counted. */
   private static Request detach(Request request) {
     try {
@@ -301,6 +365,9 @@ public final class Dispatcher {
       throw new IllegalArgumentException("an unknown command does not pass the checks");
     }
     try {
+      if (hasLostTable(connection)) {
+        connection.followTable();
+      }
       run(connection, command, request, reply);
     } catch (RefusalException refused) {
       reply.complete(refused.reply());

@@ -42,7 +42,8 @@ final class MessageQueue {
   Message next(Session session) {
     for (Message next = waiting.poll(); next != null; next = waiting.poll()) {
       bytes.addAndGet(-next.size());
-      if (next.table() == session.table() && isWanted(next, session)) {
+      if ((next.table() == session.table() || next.table() == session.scope() || session.sharesServer())
+          && isWanted(next, session)) {
         return next;
       }
     }

@@ -80,14 +80,14 @@ public final class Observers implements MeterBinder {
   }
 
   public void track(ClientConnection connection, Request request, PendingReply reply) {
-    int table = connection.session().table();
+    int scope = connection.session().scope();
     TrackedConnection tracked = TrackedConnection.of(connection);
     TrackingOptions given = TrackingOptions.parse(new Args(request, 3),
-        id -> connections.find(table, id) != null);
+        id -> connections.find(scope, id) != null);
     if (request.argIs(2, "ON")) {
       TrackingOptions options = given.appliedTo(tracked == null ? null : tracked.options());
       requireFeeds("CLIENT TRACKING");
-      ClientConnection target = connections.find(table, options.redirect());
+      ClientConnection target = connections.find(scope, options.redirect());
       (tracked == null ? new TrackedConnection(connection, tracking, options, admitted) : tracked)
           .start(options, target, reply);
     } else if (request.argIs(2, "OFF")) {
@@ -110,6 +110,25 @@ public final class Observers implements MeterBinder {
       }
       reply.complete(Reply.OK);
     }, connection.channel().eventLoop());
+  }
+
+  /** After the session's number has come to mean another table: caches are flushed, and a monitor goes on with the new table. */
+  void follow(ClientConnection connection) {
+    Session session = connection.session();
+    TrackedConnection tracked = TrackedConnection.of(connection);
+    if (tracked != null) {
+      tracked.followTable();
+    }
+    if (session.isMonitor()) {
+      int table = session.table();
+      session.stopMonitor();
+      var _ = monitors.add(table, connection);
+      session.monitor(() -> monitors.remove(table, connection));
+    }
+  }
+
+  public Monitors monitors() {
+    return monitors;
   }
 
   private void requireFeeds(String command) {

@@ -8,6 +8,7 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestUnits;
 import io.pika.proxy.routing.ReplySink;
+import io.pika.proxy.routing.RouteErrors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class PendingReply implements ReplySink {
   private final Heard heard;
   private final Request request;
-  private final int table;
+  private int table;
   private final long startedNanos;
   private boolean silent;
   private boolean blocking;
@@ -26,10 +27,18 @@ public final class PendingReply implements ReplySink {
   /** For a fast-path batch, which is already billed: the cost of its last command. */
   private long lastUnitsOfBatch;
   private volatile @Nullable Reply reply;
+  /** Null if running the request again is enough. */
+  private @Nullable Runnable afterSwitch;
+  private WakeOrder.@Nullable Turn turn;
 
   /** Told when the reply is there, on the thread that brings it. */
   interface Heard {
     void replied(Reply reply);
+
+    /** The request has not run; see {@link RouteErrors#SWITCHED}. Returns false if that is its reply. */
+    default boolean switched(PendingReply pending) {
+      return false;
+    }
   }
 
   /**
@@ -51,9 +60,38 @@ public final class PendingReply implements ReplySink {
       answer.release();
       throw new IllegalStateException("two replies to one " + request);
     }
+    if (answer instanceof Reply.Err error && error.equals(RouteErrors.SWITCHED) && heard.switched(this)) {
+      return;
+    }
     Reply told = answer instanceof Reply.Err error ? error.forCommand(request.command()) : answer;
     reply = told;
     heard.replied(told);
+    endTurn();
+  }
+
+  void moveTo(int newTable) {
+    table = newTable;
+  }
+
+  /** How to route the request again after {@link RouteErrors#SWITCHED}, if not by running it again. */
+  void whenSwitched(Runnable action) {
+    afterSwitch = action;
+  }
+
+  @Nullable
+  Runnable afterSwitch() {
+    return afterSwitch;
+  }
+
+  void turn(WakeOrder.@Nullable Turn held) {
+    turn = held;
+  }
+
+  /** Lets the commands go that arrived after this one while its table woke. */
+  void endTurn() {
+    if (turn != null) {
+      turn.end();
+    }
   }
 
   /** The reply to a command that runs as a part of this one. */

@@ -12,6 +12,7 @@ import io.pika.proxy.protocol.PieceSource;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
 import io.pika.proxy.protocol.ReplySize;
+import io.pika.proxy.routing.RouteErrors;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
@@ -38,6 +39,11 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   interface Owner {
     /** A reply is about to leave; the request is released after it. */
     void leaving(PendingReply pending, Reply reply);
+
+    /** Routes a request again whose table was restored or swapped. Any thread. */
+    default void routeAgain(PendingReply pending) {
+      pending.complete(RouteErrors.DROPPED);
+    }
 
     /** Those that were ready have left, for now. */
     void left();
@@ -128,6 +134,12 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   /** Holds back all requests after the newest one until its reply has left. */
   void setBarrier() {
     barrier = added;
+  }
+
+  @Override
+  public boolean switched(PendingReply place) {
+    owner.routeAgain(place);
+    return true;
   }
 
   boolean isBehindBarrier() { return added - pending.size() < barrier; }

@@ -4,6 +4,7 @@ import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Partitioner;
 import io.pika.core.model.Table;
+import io.pika.node.command.generic.CopyOptions;
 import io.pika.node.command.generic.OneSlotTableCommands;
 import io.pika.node.engine.task.Transaction;
 import io.pika.node.server.auth.TableAccess;
@@ -82,6 +83,11 @@ public final class Transactions {
     return queue != null && queue.mayWrite();
   }
 
+  static boolean runsInSlot(Session session) {
+    TransactionQueue queue = session.queue();
+    return queue != null && queue.runsInSlot();
+  }
+
   /** Whether what follows in the connection must wait for the reply: it may depend on it. */
   static boolean isAlone(Session session, Command command) {
     TransactionQueue queue = session.queue();
@@ -142,6 +148,9 @@ public final class Transactions {
     if (queue == null || table == null) {
       return RouteErrors.DROPPED;
     }
+    if (CopyOptions.databaseOf(request).stream().anyMatch(index -> access.isCurrent(session, index))) {
+      return queue(connection, CopyOptions.withoutDatabase(request), command);
+    }
     SubCommand subCommand = request.subCommand();
     CommandSpec row = subCommand == null ? command.spec() : subCommand.spec();
     Reply.Err refusal = refusal(session, table, request, row);
@@ -180,6 +189,7 @@ public final class Transactions {
         && OneSlotTableCommands.SERVED.contains(command)
         && access.featureLevel() >= FeatureLevel.SERVERLESS;
     if (row.scope() == Scope.TABLE && !nested || command == Command.AUTH || command == Command.HELLO
+        || DatabaseTransfers.isBetweenDatabases(request)
         || request.subCommand() == SubCommand.CLIENT_REPLY || subscribes || Observers.starts(request)) {
       return Reply.error("ERR '" + row.redisName() + "' cannot run in a transaction");
     }
@@ -209,6 +219,22 @@ public final class Transactions {
       reply.complete(refusal == null ? RouteErrors.DROPPED : refusal);
       return;
     }
+    if (watched != null && watched.isTouched()) {
+      reply.complete(Reply.NULL_ARRAY);
+      return;
+    }
+    reply.whenSwitched(() -> {
+      if (watched == null && connection.table() != null) {
+        run(connection, queue, null, onSession, reply);
+      } else {
+        reply.complete(Reply.NULL_ARRAY);
+      }
+    });
+    run(connection, queue, watched, onSession, reply);
+  }
+
+  private void run(ClientConnection connection, TransactionQueue queue, @Nullable WatchedKeys watched,
+      SessionHandler onSession, PendingReply reply) {
     TransactionReplies replies = new TransactionReplies(connection, queue, onSession, reply);
     if (watched == null && !queue.runsInSlot()) {
       replies.reply(Reply.EMPTY_ARRAY);
@@ -222,8 +248,9 @@ public final class Transactions {
     if (queue.isFailed()) {
       return ABORTED;
     }
-    return watched != null && (watched.table() != session.table() || watched.spansTables())
-        ? WATCHED_ELSEWHERE
-        : null;
+    return watched != null && !watched.isTouched()
+        && (watched.table() != session.table() || watched.spansTables())
+            ? WATCHED_ELSEWHERE
+            : null;
   }
 }

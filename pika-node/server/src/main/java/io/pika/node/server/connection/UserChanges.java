@@ -30,7 +30,8 @@ public final class UserChanges {
   public void topologyChanged(TopologyChange change) {
     for (AttachmentsChange set : change.attachments()) {
       if (set.kind() == AttachmentKind.USER && !change.snapshot()) {
-        connections.on(set.table()).forEach(each -> check(each, set));
+        connections.all().stream().filter(each -> each.session().holder() == set.table())
+            .forEach(each -> check(each, set));
       }
     }
     if (change.snapshot()) {
@@ -52,7 +53,7 @@ public final class UserChanges {
   }
 
   private static void cutIf(ClientConnection connection, int table, String name) {
-    if (connection.session().table() == table && name.equals(connection.session().user())) {
+    if (connection.session().holder() == table && name.equals(connection.session().user())) {
       cut(connection, "its user was deleted");
     }
   }
@@ -64,6 +65,7 @@ public final class UserChanges {
   }
 
   private void checkNow(ClientConnection connection) {
+    connection.followTable();
     Session session = connection.session();
     User user = users.of(session);
     if (user == null) {

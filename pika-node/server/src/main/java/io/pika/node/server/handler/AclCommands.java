@@ -115,7 +115,7 @@ public final class AclCommands {
         yield request.size() == 2 ? UserReplies.categories() : UserReplies.commandsOf(request.arg(2));
       }
       case ACL_GENPASS -> generated(request);
-      case ACL_LOG -> log(table, request);
+      case ACL_LOG -> log(session.scope(), request);
       case ACL_HELP -> HelpTexts.ACL;
       case null, default ->
         throw new IllegalStateException("ACL's dispatcher let an unknown sub-command through");
@@ -196,7 +196,7 @@ public final class AclCommands {
       throw new RefusalException(TOO_LONG);
     }
     Passwords passwords = new PasswordHashes(random);
-    change(reply, () -> made(attachments.change(table, AttachmentKind.USER, now -> {
+    change(reply, () -> made(attachments.change(users.holder(table), AttachmentKind.USER, now -> {
       User before = users.in(now, name);
       Bytes content = UserDraft.of(before).apply(rules, passwords).user().stored().encode();
       Attachment known = now.get(name);
@@ -236,8 +236,9 @@ public final class AclCommands {
     }
     AttachmentSet atFirst = users.set(table);
     long known = names.stream().filter(name -> atFirst.get(name) != null).count();
-    change(reply, () -> made(attachments.change(table, AttachmentKind.USER, now -> names.stream()
-        .filter(name -> now.get(name) != null).map(AttachmentEdit::remove).toList()), Reply.of(known)));
+    change(reply,
+        () -> made(attachments.change(users.holder(table), AttachmentKind.USER, now -> names.stream()
+            .filter(name -> now.get(name) != null).map(AttachmentEdit::remove).toList()), Reply.of(known)));
   }
 
   private interface Work {

@@ -13,7 +13,6 @@ import io.pika.node.server.connection.PendingReply;
 import io.pika.node.server.session.Session;
 import io.pika.node.server.stats.KeyCounts;
 import io.pika.node.server.stats.Statistics;
-import io.pika.node.settings.EventClasses;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
@@ -33,25 +32,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * CONFIG. Settings belong to the node, not to a table: everybody may read those that are no secret and tell nothing of
  * the machine, but only a client on this machine that is on the first table (an operator's) may change them.
- * The exception is notify-keyspace-events, which each table sets for itself.
+ * The exceptions are in {@link TableConfig}.
  */
 public final class ConfigCommands {
   /** What tools ask every Redis for before they work: fixed truths about this server. */
-  private static final Map<String, String> FIXED = Map.of("save", "", "appendonly", "yes", "maxmemory", "0",
-      "maxmemory-policy", "noeviction");
+  private static final Map<String, String> FIXED = Map.of("save", "", "appendonly", "yes");
   private static final String SIZE = "bytes";
 
   private final Settings settings;
   private final Statistics statistics;
   private final KeyCounts keyCounts;
-  private final EventSettings events;
+  private final TableConfig tables;
   private final Workers pool;
 
   /** @param pool runs changes that wait for the manager */
-  public ConfigCommands(Settings settings, Statistics statistics, KeyCounts keyCounts, EventSettings events,
+  public ConfigCommands(Settings settings, Statistics statistics, KeyCounts keyCounts, TableConfig tables,
       Workers pool) {
     this.keyCounts = keyCounts;
-    this.events = events;
+    this.tables = tables;
     this.pool = pool;
     this.settings = settings;
     this.statistics = statistics;
@@ -109,13 +107,13 @@ public final class ConfigCommands {
     Map<String, String> all = new TreeMap<>(FIXED);
     // The smallest count that includes the session's own index. It reveals nothing about other tables.
     all.put("databases",
-        Long.toString(Math.max(session.ownerHash() == null ? 0 : Tenant.DATABASES, session.database() + 1L)));
+        Long.toString(Math.max(session.opensDatabases() ? Tenant.DATABASES : 0, session.database() + 1L)));
     for (Setting<?> row : settings.spec().rows()) {
       if (!row.isSecret() && (row.isChangeable() || isOperator(session))) {
         all.put(row.name(), text(row));
       }
     }
-    all.put(EventSettings.NAME, events.text(session.table()));
+    all.putAll(tables.values(session));
     return all;
   }
 
@@ -139,27 +137,26 @@ public final class ConfigCommands {
   }
 
   private void set(Session session, Map<String, String> changes, PendingReply reply) {
-    String letters = events.isPerTable() ? changes.remove(EventSettings.NAME) : null;
-    if (letters != null && !EventClasses.isValid(letters)) {
-      throw failed(EventSettings.NAME, "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
-    }
+    Map<String, String> own = tables.take(changes);
     if (!changes.isEmpty()) {
       setOnNode(session, changes);
     }
-    if (letters == null) {
+    if (own.isEmpty()) {
       reply.complete(Reply.OK);
       return;
     }
-    if (!pool.offer(reply.table(), () -> reply.complete(setOnTable(reply.table(), letters)))) {
+    boolean wholeServer = session.opensDatabases();
+    if (!pool.offer(reply.table(), () -> reply.complete(setOnTable(reply.table(), wholeServer, own)))) {
       throw new RefusalException("TRYAGAIN too many changes are waiting for the manager");
     }
   }
 
-  private Reply setOnTable(int table, String letters) {
+  private Reply setOnTable(int table, boolean wholeServer, Map<String, String> values) {
     try {
-      return switch (events.set(table, letters)) {
+      return switch (tables.set(table, wholeServer, values)) {
         case Attachments.Outcome.Done _ -> Reply.OK;
-        case Attachments.Outcome.Refused(String why) -> failed(EventSettings.NAME, why).reply();
+        case Attachments.Outcome.Refused(String why) ->
+          failed(values.keySet().iterator().next(), why).reply();
         case Attachments.Outcome.Unreachable(String why) ->
           Reply.error("TRYAGAIN the manager stores this setting and does not answer (" + why + ")");
       };
@@ -173,6 +170,10 @@ public final class ConfigCommands {
     if (!isOperator(session) && changes.containsKey(EventSettings.NAME)) {
       throw new RefusalException("NOPERM a table can set " + EventSettings.NAME
           + " once the operator has run 'pika upgrade finalize'");
+    }
+    if (changes.containsKey("maxmemory")) {
+      throw failed("maxmemory",
+          "it is the storage quota, which an operator sets with 'pika tenant set' or 'pika table limits'");
     }
     if (!isOperator(session)) {
       throw new RefusalException(
@@ -196,7 +197,7 @@ public final class ConfigCommands {
     }
   }
 
-  private static RefusalException failed(String name, String why) {
+  static RefusalException failed(String name, String why) {
     return new RefusalException(
         "ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why);
   }

@@ -1,9 +1,11 @@
 package io.pika.node.server.handler;
 
 import io.pika.core.model.Table;
+import io.pika.core.topology.Topology;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.PendingReply;
 import io.pika.proxy.protocol.Args;
+import io.pika.proxy.protocol.RedisVersion;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -11,17 +13,19 @@ import io.pika.proxy.routing.Router;
 import java.time.Clock;
 import java.time.Instant;
 
-/** PING, ECHO, TIME, READONLY: answered on the spot. WAIT: by the leaders. */
+/** PING, ECHO, TIME, LOLWUT, READONLY: answered on the spot. WAIT: by the leaders. */
 public final class ConnectionCommands {
   /** Below the time that a command over a whole table has. */
   private static final long LONGEST_WAIT_MS = 50_000;
 
   private final Clock clock;
   private final Router router;
+  private final Topology topology;
 
-  public ConnectionCommands(Clock clock, Router router) {
+  public ConnectionCommands(Clock clock, Router router, Topology topology) {
     this.clock = clock;
     this.router = router;
+    this.topology = topology;
   }
 
   public void ping(ClientConnection connection, Request request, PendingReply reply) {
@@ -38,6 +42,11 @@ public final class ConnectionCommands {
 
   public void echo(ClientConnection connection, Request request, PendingReply reply) {
     reply.complete(Reply.bulk(request.arg(1)));
+  }
+
+  public void lolwut(ClientConnection connection, Request request, PendingReply reply) {
+    reply.complete(Reply.verbatim("txt",
+        "Redis ver. " + RedisVersion.at(topology.config().featureLevel()).text() + "\n"));
   }
 
   public void time(ClientConnection connection, Request request, PendingReply reply) {

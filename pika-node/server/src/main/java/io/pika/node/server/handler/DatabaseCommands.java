@@ -1,8 +1,10 @@
 package io.pika.node.server.handler;
 
 import io.pika.core.model.Table;
+import io.pika.node.command.generic.CopyOptions;
 import io.pika.node.server.auth.TableAccess;
 import io.pika.node.server.connection.ClientConnection;
+import io.pika.node.server.connection.DatabaseTransfers;
 import io.pika.node.server.connection.Dispatcher;
 import io.pika.node.server.connection.PendingReply;
 import io.pika.node.server.session.Session;
@@ -20,9 +22,12 @@ import org.jspecify.annotations.Nullable;
 public final class DatabaseCommands implements Dispatcher.KeyCommands {
   private final TableAccess access;
   private final Router router;
+  private final DatabaseTransfers transfers;
   private final Dispatcher.KeyCommands others;
 
-  public DatabaseCommands(TableAccess access, Router router, Dispatcher.KeyCommands others) {
+  public DatabaseCommands(TableAccess access, Router router, Dispatcher.KeyCommands others,
+      DatabaseTransfers transfers) {
+    this.transfers = transfers;
     this.access = access;
     this.router = router;
     this.others = others;
@@ -35,6 +40,8 @@ public final class DatabaseCommands implements Dispatcher.KeyCommands {
       flushAll(session, request, reply);
     } else if (request.command() == Command.DBSIZE && session.table() == Session.NO_TABLE) {
       reply.complete(Reply.ZERO);
+    } else if (request.command() == Command.COPY && DatabaseTransfers.isBetweenDatabases(request)) {
+      copy(connection, request, reply);
     } else {
       others.run(connection, request, reply);
     }
@@ -42,7 +49,15 @@ public final class DatabaseCommands implements Dispatcher.KeyCommands {
 
   @Override
   public @Nullable Request inFrame(ClientConnection connection, Table table, Request request) {
-    return others.inFrame(connection, table, request);
+    return DatabaseTransfers.isBetweenDatabases(request) ? null : others.inFrame(connection, table, request);
+  }
+
+  private void copy(ClientConnection connection, Request request, PendingReply reply) {
+    if (access.isCurrent(connection.session(), CopyOptions.databaseOf(request).orElseThrow())) {
+      others.run(connection, CopyOptions.withoutDatabase(request), reply);
+    } else {
+      transfers.copy(connection, request, reply);
+    }
   }
 
   private void flushAll(Session session, Request request, PendingReply reply) {

@@ -150,7 +150,7 @@ public final class FunctionCommands {
 
   private void change(int table, Function<AttachmentSet, List<AttachmentEdit>> edits) {
     try {
-      switch (attachments.change(table, AttachmentKind.LIBRARY, edits::apply)) {
+      switch (attachments.change(libraries.holder(table), AttachmentKind.LIBRARY, edits::apply)) {
         case Attachments.Outcome.Done _ -> {
         }
         case Attachments.Outcome.Refused(String why) -> throw new RefusalException("ERR " + why);

@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +40,13 @@ public final class InfoReport {
   private final Topology topology;
   private final TableAccess access;
   private final KeyCounts keys;
+  /** Refreshes the size that the memory section shows. */
+  private final IntFunction<CompletableFuture<?>> sizes;
   private final KeyCountsByType byType;
 
-  InfoReport(KeyCounts keys, KeyCountsByType byType, Topology topology, TableAccess access) {
+  InfoReport(KeyCounts keys, KeyCountsByType byType, Topology topology, TableAccess access,
+      IntFunction<CompletableFuture<?>> sizes) {
+    this.sizes = sizes;
     this.access = access;
     this.topology = topology;
     this.keys = keys;
@@ -83,14 +88,15 @@ public final class InfoReport {
     Table table = topology.table(slot.table());
     return table == null
         ? RouteErrors.DROPPED
-        : report(table, asked(args), List.of(new Counted(table, keys.last(table.id(), slot.keys()))));
+        : report(table.id(), table, asked(args),
+            List.of(new Counted(table, keys.last(table.id(), slot.keys()))));
   }
 
-  private Reply report(@Nullable Table table, Set<String> asked, List<Counted> databases) {
-    int id = table == null ? Session.NO_TABLE : table.id();
-    KeyCounts.Figures own = databases.stream().filter(each -> each.table.id() == id).map(Counted::figures)
-        .findFirst()
-        .orElse(KeyCounts.Figures.NONE);
+  /** @param id of the table, or of its shared server if it does not exist yet */
+  private Reply report(int id, @Nullable Table table, Set<String> asked, List<Counted> databases) {
+    KeyCounts.Figures own = databases.stream().filter(each -> each.table.scope() == topology.scope(id))
+        .map(Counted::figures)
+        .reduce(KeyCounts.Figures.NONE, KeyCounts.Figures::plusCounters);
     return Reply.verbatim("txt", text(sections, id, asked, own)
         + (isShown(KEYSPACE, true, asked) ? keyspace(table, databases, asked) : ""));
   }
@@ -103,8 +109,12 @@ public final class InfoReport {
       return;
     }
     Table table = connection.table();
+    int id = table == null ? connection.session().holder() : table.id();
+    CompletableFuture<?> sized = isShown("memory", true, asked)
+        ? sizes.apply(id)
+        : CompletableFuture.completedFuture(true);
     if (!isShown(KEYSPACE, true, asked) && !isShown(STATS, true, asked)) {
-      reply.complete(Reply.verbatim("txt", text(connection.session().table(), asked)));
+      var _ = sized.thenRun(() -> reply.complete(Reply.verbatim("txt", text(id, asked))));
       return;
     }
     if (request.size() == 3 && request.argIs(1, "KEYSPACE") && request.argIs(2, "1")) {
@@ -118,9 +128,10 @@ public final class InfoReport {
         ? access.databases(session.tenant()).stream()
         : Stream.ofNullable(table))
         .map(this::count).toList();
-    var _ = CompletableFuture.allOf(counts.toArray(CompletableFuture<?>[]::new))
+    var _ = CompletableFuture
+        .allOf(sized, CompletableFuture.allOf(counts.toArray(CompletableFuture<?>[]::new)))
         .thenRun(() -> reply
-            .complete(report(table, asked, counts.stream().map(CompletableFuture::join).toList())));
+            .complete(report(id, table, asked, counts.stream().map(CompletableFuture::join).toList())));
   }
 
   private CompletableFuture<Counted> count(Table table) {
@@ -162,7 +173,7 @@ public final class InfoReport {
         section.source.write(table, lines);
         if (section.title.equalsIgnoreCase(STATS)) {
           lines.put("keyspace_hits", figures.hits()).put("keyspace_misses", figures.misses())
-              .put("expired_keys", figures.expired());
+              .put("expired_keys", figures.expired()).put("evicted_keys", figures.evicted());
         }
         lines.writeTo(section.title, out);
       }

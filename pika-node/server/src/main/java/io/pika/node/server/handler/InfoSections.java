@@ -8,10 +8,10 @@ import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogStats;
 import io.pika.node.notification.pubsub.ChannelKind;
 import io.pika.node.notification.pubsub.Subscriptions;
+import io.pika.node.script.cache.ScriptCache;
 import io.pika.node.server.auth.TableAccess;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.ClientConnections;
-import io.pika.node.server.session.Session;
 import io.pika.node.server.spi.ServerParts;
 import io.pika.node.server.stats.Counters;
 import io.pika.node.server.stats.InfoSection;
@@ -19,6 +19,7 @@ import io.pika.node.server.stats.KeyCounts;
 import io.pika.node.server.stats.NodeVersion;
 import io.pika.node.server.stats.ProcessMemory;
 import io.pika.node.server.stats.Statistics;
+import io.pika.node.server.stats.StoredSizes;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.store.api.StoreStats;
 import io.pika.proxy.protocol.RedisVersion;
@@ -28,22 +29,30 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** What the sections of INFO say. About data and clients: of the session's own table only. */
 public final class InfoSections {
+  private static final long UNLIMITED_BYTES = 1L << 40;
 
   private final ServerParts parts;
   private final Statistics statistics;
   private final ClientConnections connections;
   private final Subscriptions subscriptions;
+  private final TableConfig config;
+  private final ScriptCache scripts;
+  private final StoredSizes sizes;
   private final long startedNanos;
   private final String runId;
   /** The highest heap use that INFO has seen. */
   private final AtomicLong peakBytes = new AtomicLong();
 
   public InfoSections(ServerParts parts, Statistics statistics, ClientConnections connections,
-      Subscriptions subscriptions) {
+      Subscriptions subscriptions, TableConfig config, ScriptCache scripts) {
+    this.config = config;
+    this.scripts = scripts;
+    this.sizes = new StoredSizes(parts.databases());
     this.parts = parts;
     this.statistics = statistics;
     this.connections = connections;
@@ -55,11 +64,14 @@ public final class InfoSections {
   }
 
   public InfoReport report(KeyCounts keys, KeyCountsByType byType, TableAccess access) {
-    return new InfoReport(keys, byType, parts.topology(), access).section("Server", this::server)
+    return new InfoReport(keys, byType, parts.topology(), access, this::refreshSize)
+        .section("Server", this::server)
         .section("Clients", this::clients)
         .section("Memory", this::memory).section("Persistence", this::persistence)
         .section("Stats", this::stats)
-        .section("Replication", (table, lines) -> lines.put("role", "master").put("connected_slaves", 0))
+        .section("Replication",
+            (table, lines) -> lines.put("role", "master").put("connected_slaves", 0)
+                .put("master_replid", runId).put("master_repl_offset", 0))
         .section("CPU", this::cpu).section("Cluster", this::cluster)
         .detail("Commandstats", this::commandStats).section("Errorstats", this::errorStats);
   }
@@ -70,9 +82,25 @@ public final class InfoSections {
     return table != null && table.tenant() == Tenant.DEFAULT_ID;
   }
 
+  /** Whether used_memory is the size of the data, which is what counts against maxmemory, instead of the node's heap. */
+  private boolean showsData(int table) {
+    return !showsNode(table) || config.maxBytes(Tenant.DEFAULT_ID, table) > 0;
+  }
+
+  private CompletableFuture<?> refreshSize(int id) {
+    Table table = parts.topology().table(id);
+    if (Tenant.isServerScope(id)) {
+      return sizes.refresh(id, parts.topology().tablesOf(Tenant.ofServerScope(id)).stream()
+          .filter(each -> each.scope() == id).toList());
+    }
+    return table != null && showsData(id)
+        ? sizes.refresh(table.scope(), parts.topology().sameScope(table))
+        : CompletableFuture.completedFuture(true);
+  }
+
   /** The sessions without a table belong to many tenants, so their shared counters are not shown. */
   private Counters counters(int table) {
-    return (table == Session.NO_TABLE ? new Statistics() : statistics).of(table);
+    return (table < 0 ? new Statistics() : statistics).of(table);
   }
 
   private long clientBytes(int table) {
@@ -104,13 +132,21 @@ public final class InfoSections {
   }
 
   private void memory(int table, InfoSection lines) {
+    Table known = parts.topology().table(table);
+    int tenant = known != null ? known.tenant() : Tenant.ofServerScope(table);
+    long maxBytes = config.maxBytes(tenant, table);
+    long dataBytes = sizes.last(parts.topology().scope(table));
+    lines.put("maxmemory", maxBytes).put("maxmemory_human", maxBytes == 0 ? "0B" : human(maxBytes))
+        .put("maxmemory_policy", config.policy(table).word())
+        .put("mem_fragmentation_ratio", "1.00").put("number_of_cached_scripts", scripts.count(table));
     if (!showsNode(table)) {
-      long bytes = clientBytes(table);
       for (String field : List.of("used_memory", "used_memory_rss", "used_memory_peak")) {
-        lines.put(field, bytes).put(field + "_human", human(bytes));
+        lines.put(field, dataBytes).put(field + "_human", human(dataBytes));
       }
-      lines.put("mem_clients_normal", bytes).put("maxmemory", 0).put("maxmemory_human", "0B")
-          .put("maxmemory_policy", "noeviction");
+      // A table without a quota can be far larger than any machine's memory.
+      long systemBytes = maxBytes > 0 ? maxBytes : Math.max(2 * dataBytes, UNLIMITED_BYTES);
+      lines.put("used_memory_dataset", dataBytes).put("mem_clients_normal", clientBytes(table))
+          .put("total_system_memory", systemBytes).put("total_system_memory_human", human(systemBytes));
       return;
     }
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
@@ -118,15 +154,15 @@ public final class InfoSections {
     StoreStats store = parts.engine().stats();
     long peak = peakBytes.accumulateAndGet(heap.getUsed(), Math::max);
     long resident = ProcessMemory.residentBytes();
-    lines.put("used_memory", heap.getUsed()).put("used_memory_human", human(heap.getUsed()))
+    long used = showsData(table) ? dataBytes : heap.getUsed();
+    lines.put("used_memory", used).put("used_memory_human", human(used))
         .put("used_memory_rss", resident).put("used_memory_rss_human", human(resident))
         .put("used_memory_peak", peak).put("used_memory_peak_human", human(peak))
         .put("mem_clients_normal", clientBytes(table))
         .put("total_system_memory", ProcessMemory.machineBytes())
         .put("memory_budget_bytes", shares.budgetBytes()).put("memory_heap_limit_bytes", shares.heapBytes())
         .put("memory_direct_limit_bytes", shares.directBytes())
-        .put("memory_data_limit_bytes", shares.dataBytes()).put("maxmemory", 0).put("maxmemory_human", "0B")
-        .put("maxmemory_policy", "noeviction")
+        .put("memory_data_limit_bytes", shares.dataBytes())
         .put("memory_tier_bytes", store.tierBytes()).put("memtable_bytes", store.memtableBytes())
         .put("block_cache_bytes", store.blockCacheBytes())
         .put("read_tier_bytes", store.reads().reservedBytes())
@@ -164,7 +200,7 @@ public final class InfoSections {
     lines.put("total_commands_processed", counters.totalCalls())
         .put("total_error_replies", counters.totalErrors())
         .put("total_cross_slot_transactions", counters.crossSlotTransactions.sum())
-        .put("evicted_keys", 0).put("pubsub_channels", subscriptions.size(table, ChannelKind.CHANNEL))
+        .put("pubsub_channels", subscriptions.size(table, ChannelKind.CHANNEL))
         .put("pubsub_patterns", subscriptions.size(table, ChannelKind.PATTERN))
         .put("pubsubshard_channels", subscriptions.size(table, ChannelKind.SHARD));
   }

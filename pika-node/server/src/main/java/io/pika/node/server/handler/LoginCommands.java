@@ -1,6 +1,7 @@
 package io.pika.node.server.handler;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.LoginToken;
 import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
 import io.pika.node.server.auth.AclLog;
@@ -24,6 +25,7 @@ import io.pika.proxy.protocol.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -78,15 +80,22 @@ public final class LoginCommands {
     this.names = new LoginNames(access, users);
   }
 
-  private record Credentials(String user, byte[] password) {}
+  private record Credentials(String user, byte[] password) {
+    /** A {@link LoginToken} in place of the default user's password names the user. */
+    static Credentials of(String user, byte[] password) {
+      return Optional.of(password).filter(_ -> user.equals(TableUsers.DEFAULT)).flatMap(LoginToken::decode)
+          .map(token -> new Credentials(token.user(), token.password().array()))
+          .orElseGet(() -> new Credentials(user, password));
+    }
+  }
 
   public void auth(ClientConnection connection, Request request, PendingReply reply) {
     if (request.size() > 3) {
       throw new RefusalException(Reply.SYNTAX_ERROR);
     }
     Credentials given = request.size() == 2
-        ? new Credentials(TableUsers.DEFAULT, request.arg(1))
-        : new Credentials(request.text(1), request.arg(2));
+        ? Credentials.of(TableUsers.DEFAULT, request.arg(1))
+        : Credentials.of(request.text(1), request.arg(2));
     if (!regions.relay(connection, request, given.user, given.password, reply)) {
       login(connection, given, error -> reply.complete(error == null ? Reply.OK : error));
     }
@@ -174,6 +183,7 @@ public final class LoginCommands {
     return switch (principal) {
       case LoginNames.Owner owner ->
         enterAsOwner(connection, Objects.requireNonNull(owner.tenant()), owner.table());
+      case LoginNames.ServerUser user -> enterServer(connection, user, given);
       case LoginNames.TableUser user ->
         enterTable(connection, Objects.requireNonNull(user.table()), user.user(), given);
     };
@@ -188,14 +198,27 @@ public final class LoginCommands {
       if (named == null) {
         return SessionMoves.NO_NAME;
       }
-      session.databaseZero(named.id());
-      return moves.enterAsOwner(connection, tenant, table);
+      session.databaseZero(new Session.Named(tenant.id(), named.database()));
+      return moves.enterTenant(connection, tenant, table, null);
     }
     boolean again = session.tenant() == tenant.id();
     if (!again) {
-      session.databaseZero(Session.FIRST_TABLE);
+      session.databaseZero(null);
     }
-    return moves.enterAsOwner(connection, tenant, Integer.toString(again ? session.database() : 0));
+    return moves.enterTenant(connection, tenant, Integer.toString(again ? session.database() : 0), null);
+  }
+
+  private Reply.@Nullable Err enterServer(ClientConnection connection, LoginNames.ServerUser login,
+      Credentials given) {
+    Session session = connection.session();
+    Integer named = login.database();
+    boolean again = session.scope() == Tenant.serverScope(login.tenant().id());
+    if (named != null || !again) {
+      session.databaseZero(named == null ? null : new Session.Named(login.tenant().id(), named));
+    }
+    session.keep(given.password, login.user());
+    int database = Objects.requireNonNullElse(named, again ? session.database() : 0);
+    return moves.enterTenant(connection, login.tenant(), Integer.toString(database), login.user());
   }
 
   private Reply.@Nullable Err enterTable(ClientConnection connection, Table table, @Nullable String user,
@@ -203,10 +226,10 @@ public final class LoginCommands {
     Session session = connection.session();
     session.keep(given.password, user);
     if (table.tenant() == Tenant.DEFAULT_ID) {
-      session.databaseZero(table.isServerless() ? table.id() : Session.FIRST_TABLE);
+      session.databaseZero(table.isServerless() ? new Session.Named(table.tenant(), table.database()) : null);
     } else if (!given.user.equals(Objects.requireNonNullElse(user, TableUsers.DEFAULT))) {
       // The user name has named the table.
-      session.databaseZero(table.id());
+      session.databaseZero(new Session.Named(table.tenant(), table.database()));
     }
     return moves.enter(connection, table, user);
   }
@@ -220,7 +243,7 @@ public final class LoginCommands {
       enterOnceKnown(connection, () -> selectAsOwner(connection, access.selected(session, name), name), done);
       return;
     }
-    if (selectWithoutPassword(connection, name, done)) {
+    if (selectAsServerUser(connection, name, done) || selectWithoutPassword(connection, name, done)) {
       return;
     }
     if (password == null) {
@@ -241,6 +264,25 @@ public final class LoginCommands {
             case RATIONED, BUSY, UNCONFIRMED -> error(verdict);
           });
         }));
+  }
+
+  /** Returns false, without an answer, unless a user of shared databases selects one of them. */
+  private boolean selectAsServerUser(ClientConnection connection, String name,
+      Consumer<Reply.@Nullable Err> done) {
+    Session session = connection.session();
+    Tenant tenant = access.tenant(session);
+    if (tenant == null || !session.opensDatabases() || access.tenantRefusal(session) != null
+        || users.isGone(session)) {
+      return false;
+    }
+    Table table = access.selected(session, name);
+    Session.Named zero = name.equals("0") ? session.databaseZero() : null;
+    if (table == null ? !name.matches("-?\\d+") : !table.tenancy().sharesServer()) {
+      return false;
+    }
+    done.accept(moves.enterTenant(connection, tenant, zero == null ? name : Integer.toString(zero.database()),
+        session.user()));
+    return true;
   }
 
   /** Returns false, without an answer, if the table is missing or needs a password. */
@@ -267,10 +309,11 @@ public final class LoginCommands {
     if (refusal != null || tenant == null) {
       return Objects.requireNonNullElse(refusal, TableAccess.NO_AUTH);
     }
-    if (table == null && name.equals("0") && session.databaseZero() != Session.FIRST_TABLE) {
+    if (table == null && name.equals("0") && session.databaseZero() != null) {
       return SessionMoves.NO_NAME;
     }
-    return moves.enterAsOwner(connection, tenant, table == null ? name : Integer.toString(table.database()));
+    return moves.enterTenant(connection, tenant, table == null ? name : Integer.toString(table.database()),
+        null);
   }
 
   /** It is on that table already, and stays who it is. */
@@ -309,8 +352,10 @@ public final class LoginCommands {
           || verdict == PasswordChecks.Verdict.UNCONFIRMED;
       for (LoginNames.Principal principal : principals) {
         if (wrong && principal instanceof LoginNames.TableUser user && user.table() != null) {
-          log.loginRefused(session, user.table(),
+          log.loginRefused(session, user.table().tenant(), user.table().scope(),
               Objects.requireNonNullElse(user.user(), TableUsers.DEFAULT));
+        } else if (wrong && principal instanceof LoginNames.ServerUser user) {
+          log.loginRefused(session, user.tenant().id(), Tenant.serverScope(user.tenant().id()), user.user());
         }
       }
       then.checked(verdict, principals, found);
@@ -343,7 +388,7 @@ public final class LoginCommands {
     while (args.hasNext()) {
       String option = args.takeText();
       if (option.equalsIgnoreCase("AUTH") && args.remaining() >= 2) {
-        credentials = new Credentials(args.takeText(), args.takeBytes());
+        credentials = Credentials.of(args.takeText(), args.takeBytes());
       } else if (option.equalsIgnoreCase("SETNAME") && args.remaining() >= 1) {
         name = ClientNames.checked(args.takeBytes());
       } else {

@@ -73,7 +73,7 @@ public final class PubSubCommands {
     connection.writeMessages();
     answer(connection, reply, out -> {
       for (Bytes name : names) {
-        subscriptions.subscribe(session.table(), kind, name, connection, own);
+        subscriptions.subscribe(session.scope(), kind, name, connection, own);
         announce(kind.subscribed(), kind, name, session, out);
       }
     });
@@ -88,7 +88,7 @@ public final class PubSubCommands {
     connection.writeMessages();
     answer(connection, reply, out -> {
       for (Bytes name : names) {
-        subscriptions.unsubscribe(session.table(), kind, name, connection, own);
+        subscriptions.unsubscribe(session.scope(), kind, name, connection, own);
         announce(kind.unsubscribed(), kind, name, session, out);
       }
       if (names.isEmpty()) {

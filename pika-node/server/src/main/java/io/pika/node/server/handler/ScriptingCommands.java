@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.Table;
+import io.pika.core.topology.Topology;
 import io.pika.node.command.script.ScriptTable;
 import io.pika.node.engine.executor.Workers;
 import io.pika.node.engine.task.Transaction;
@@ -57,13 +58,15 @@ public final class ScriptingCommands {
   private final RunningScripts running;
   private final OtherNodes others;
   private final Workers pool;
+  private final Topology topology;
   /** By table: the newest broadcast of a script that EVAL brought, until the other nodes have answered. */
   private final Map<Integer, CompletableFuture<Boolean>> broadcasts = new ConcurrentHashMap<>();
 
   /** @param pool bounded; for commands on libraries, which block */
   public ScriptingCommands(ScriptTable scripts, ScriptCache cache, FunctionCommands functions,
       RunningScripts running,
-      OtherNodes others, Workers pool) {
+      OtherNodes others, Workers pool, Topology topology) {
+    this.topology = topology;
     this.scripts = scripts;
     this.cache = cache;
     this.functions = functions;
@@ -114,13 +117,21 @@ public final class ScriptingCommands {
   public Reply answer(int table, Request request) {
     try {
       return switch (request.subCommand()) {
-        case SCRIPT_KILL -> running.kill(table, RunningScripts.Kind.SCRIPT);
-        case FUNCTION_KILL -> running.kill(table, RunningScripts.Kind.FUNCTION);
+        case SCRIPT_KILL -> kill(table, RunningScripts.Kind.SCRIPT);
+        case FUNCTION_KILL -> kill(table, RunningScripts.Kind.FUNCTION);
         case null, default -> scripts.run(table, request);
       };
     } catch (RefusalException refused) {
       return refused.reply();
     }
+  }
+
+  private Reply kill(int table, RunningScripts.Kind kind) {
+    Table known = topology.table(table);
+    boolean elsewhere = known != null
+        && topology.sameScope(known).stream()
+            .anyMatch(other -> other.id() != table && running.kill(other.id(), kind).equals(Reply.OK));
+    return elsewhere ? Reply.OK : running.kill(table, kind);
   }
 
   /** One success is enough: what was killed runs at one node. */

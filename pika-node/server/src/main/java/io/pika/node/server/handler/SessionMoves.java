@@ -40,8 +40,10 @@ public final class SessionMoves {
     if (full != null) {
       return disconnect(connection, full);
     }
-    if (table.id() != session.table() || (user != null && !user.equals(session.user()))) {
+    if (table.scope() != session.scope() || (user != null && !user.equals(session.user()))) {
       session.unsubscribeAll(subscriptions, connection);
+    } else if (table.id() != session.table()) {
+      session.stopMonitor();
     }
     if (user == null) {
       session.enter(table.id(), table.isOpen() ? null : table.passwordHash());
@@ -53,8 +55,12 @@ public final class SessionMoves {
     return null;
   }
 
-  /** Enters by the tenant's password. A numbered database that is missing or full is left for {@link Databases} to open. */
-  Reply.@Nullable Err enterAsOwner(ClientConnection connection, Tenant tenant, String nameOrNumber) {
+  /**
+   * Enters by the tenant's password, or as a user of its shared databases. A numbered database that is missing or full is left for
+   * {@link Databases} to open.
+   */
+  Reply.@Nullable Err enterTenant(ClientConnection connection, Tenant tenant, String nameOrNumber,
+      @Nullable String user) {
     Session session = connection.session();
     Table table = access.find(tenant, nameOrNumber);
     int database = table == null ? TableAccess.number(nameOrNumber) : table.database();
@@ -70,10 +76,17 @@ public final class SessionMoves {
     if (full != null) {
       return disconnect(connection, full);
     }
-    if (table == null || table.id() != session.table()) {
+    if (Session.scopeOf(tenant, table) != session.scope() || (user != null && !user.equals(session.user()))) {
       session.unsubscribeAll(subscriptions, connection);
+    } else if (table == null || table.id() != session.table()) {
+      session.stopMonitor();
     }
-    session.enterAsOwner(tenant, database, table == null ? Session.NO_TABLE : table.id());
+    if (user == null) {
+      session.enterAsOwner(tenant, database, table);
+    } else {
+      session.enterAs(Session.NO_TABLE, user);
+      session.select(tenant, database, table);
+    }
     entered(connection);
     return null;
   }

@@ -18,9 +18,14 @@ public final class ScriptOwners implements ScriptCache.Tables {
   }
 
   @Override
-  public int owner(int id) {
-    Table table = topology.table(id);
-    return table == null || table.tenant() == Tenant.DEFAULT_ID ? id : -table.tenant();
+  public int owner(int scope) {
+    Table table = topology.inScope(scope);
+    return table == null || table.tenant() == Tenant.DEFAULT_ID ? scope : Tenant.serverScope(table.tenant());
+  }
+
+  @Override
+  public int scope(int table) {
+    return topology.scope(table);
   }
 
   @Override

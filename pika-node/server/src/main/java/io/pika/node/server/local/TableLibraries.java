@@ -42,7 +42,8 @@ public final class TableLibraries implements Scripts.Libraries {
   }
 
   @Override
-  public @Nullable LibrarySet ifRead(int table) {
+  public @Nullable LibrarySet ifRead(int id) {
+    int table = holder(id);
     Known known = tables.get(table);
     Version read = known == null ? null : known.read;
     return read != null && read.number == topology.attachments(table, AttachmentKind.LIBRARY).version()
@@ -52,13 +53,13 @@ public final class TableLibraries implements Scripts.Libraries {
 
   @Override
   public LibrarySet of(int table) {
-    AttachmentSet attached = topology.attachments(table, AttachmentKind.LIBRARY);
+    AttachmentSet attached = topology.attachments(holder(table), AttachmentKind.LIBRARY);
     return attached.version() == 0 ? LibrarySet.EMPTY : read(table, attached);
   }
 
   /** The libraries of a set that is, or was, a table's. May block. */
   public LibrarySet read(int table, AttachmentSet attached) {
-    Known known = tables.computeIfAbsent(table, _ -> new Known());
+    Known known = tables.computeIfAbsent(holder(table), _ -> new Known());
     synchronized (known) {
       if (known.read.number != attached.version()) {
         refresh(known, attached);
@@ -84,6 +85,11 @@ public final class TableLibraries implements Scripts.Libraries {
     }
     known.byCode = byCode;
     known.read = new Version(attached.version(), LibrarySet.of(all));
+  }
+
+  /** Where a table's libraries are attached. */
+  public int holder(int table) {
+    return topology.holder(table);
   }
 
   public void forget(int table) {

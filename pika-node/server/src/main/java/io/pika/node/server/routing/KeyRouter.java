@@ -164,7 +164,10 @@ public final class KeyRouter implements Dispatcher.KeyCommands, Transactions.Rou
    */
   private void escalate(ClientConnection connection, Request request, PendingReply place, ReplySink sink) {
     Table table = topology.table(place.table());
-    if (table != null && place.tryBarrier()) {
+    if (table != null && table.database() != connection.session().database()) {
+      request.release();
+      sink.reply(RouteErrors.SWITCHED);
+    } else if (table != null && place.tryBarrier()) {
       router.coordinate(table, request, connection.session().protocol(), sink);
     } else {
       request.release();

@@ -28,6 +28,9 @@ public final class Session {
   /** What CLIENT LIST shows of a session outside MULTI. */
   private static final int NOT_QUEUEING = -1;
 
+  /** A table by its number, which stays when it is restored in place. */
+  public record Named(int tenant, int database) {}
+
   /** What happens to the replies of coming commands (CLIENT REPLY). */
   public enum Replies {
     ON, OFF,
@@ -70,8 +73,10 @@ public final class Session {
   private @Nullable ReadConsistency readConsistency;
   /** Null until the first read that a replica could run. */
   private @Nullable ReadOrder readOrder;
-  /** The table that SELECT 0 means: the serverless table that the login named, or else the first table. */
-  private int databaseZero = FIRST_TABLE;
+  /** The table that the login named, which SELECT 0 then means. */
+  private volatile @Nullable Named databaseZero;
+  /** See {@link Table#scope}. A shared database has it before it exists. */
+  private volatile int scope = FIRST_TABLE;
   /** The partition version by which the requests under way were routed. */
   private int routedSlots;
   private final OwnChannels channels = new OwnChannels();
@@ -95,8 +100,9 @@ public final class Session {
 
   /** As when the connection was made; its name goes too. Its channels are left before, see {@link #unsubscribeAll}. */
   public void reset() {
-    databaseZero = FIRST_TABLE;
+    databaseZero = null;
     table = serverName == null ? FIRST_TABLE : NO_TABLE;
+    scope = table;
     tenant = Tenant.DEFAULT_ID;
     database = 0;
     ownerHash = null;
@@ -133,7 +139,7 @@ public final class Session {
   public void unsubscribeAll(Subscriptions subscriptions, Subscriber connection) {
     stopMonitor();
     if (isSubscriber()) {
-      subscriptions.unsubscribeAll(table, connection, channels);
+      subscriptions.unsubscribeAll(scope, connection, channels);
     }
   }
 
@@ -182,12 +188,36 @@ public final class Session {
     readOrder = order;
   }
 
-  public int databaseZero() {
+  public @Nullable Named databaseZero() {
     return databaseZero;
   }
 
-  public void databaseZero(int id) {
-    databaseZero = id;
+  public void databaseZero(@Nullable Named named) {
+    databaseZero = named;
+  }
+
+  public int scope() {
+    return scope;
+  }
+
+  /** Where its users, functions and settings are attached. */
+  public int holder() {
+    return sharesServer() ? scope : table;
+  }
+
+  /** Whether it is on one of a tenant's shared databases. */
+  public boolean sharesServer() {
+    return Tenant.isServerScope(scope);
+  }
+
+  /** Whether its login is valid for all numbered databases, including those that do not exist yet. */
+  public boolean opensDatabases() {
+    return ownerHash != null || (user != null && sharesServer());
+  }
+
+  /** Whether the table, which has the session's id, has taken another identity. A hot path. */
+  public boolean hasLost(Table current) {
+    return current.database() != database || current.scope() != scope;
   }
 
   public int routedSlots() {
@@ -240,6 +270,7 @@ public final class Session {
   /** The session is on a table whose password fitted. */
   public void enter(int newTable, @Nullable String passwordHash) {
     table = newTable;
+    scope = newTable;
     provenHash = passwordHash;
     ownerHash = null;
     user = null;
@@ -247,9 +278,9 @@ public final class Session {
   }
 
   /** The session has the tenant's password, which opens all its tables. */
-  public void enterAsOwner(Tenant owner, int newDatabase, int newTable) {
-    enter(newTable, null);
-    locate(owner.id(), newDatabase);
+  public void enterAsOwner(Tenant owner, int newDatabase, @Nullable Table newTable) {
+    enter(NO_TABLE, null);
+    select(owner, newDatabase, newTable);
     ownerHash = owner.passwordHash();
     keptPassword = null;
     keptUser = null;
@@ -258,7 +289,23 @@ public final class Session {
   /** Changes the table and keeps the credentials. */
   public void select(Table selected) {
     table = selected.id();
+    scope = selected.scope();
     locate(selected.tenant(), selected.database());
+  }
+
+  /** The same for a numbered database that may not be open yet. */
+  public void select(Tenant owner, int newDatabase, @Nullable Table selected) {
+    table = selected == null ? NO_TABLE : selected.id();
+    scope = scopeOf(owner, selected);
+    locate(owner.id(), newDatabase);
+  }
+
+  /** The scope of a table, or else of a numbered database that is not open yet. */
+  public static int scopeOf(Tenant owner, @Nullable Table table) {
+    if (table != null) {
+      return table.scope();
+    }
+    return owner.sharedDatabases() ? Tenant.serverScope(owner.id()) : NO_TABLE;
   }
 
   private void locate(int newTenant, int newDatabase) {
@@ -283,7 +330,7 @@ public final class Session {
 
   /** Whether FLUSHALL and INFO cover all numbered databases. A login that names a table stays within it. */
   public boolean spansDatabases() {
-    return ownerHash != null && databaseZero == FIRST_TABLE && database < Tenant.DATABASES;
+    return opensDatabases() && databaseZero == null && database < Tenant.DATABASES;
   }
 
   /** Scans the allow list only when the tenant has changed. A hot path. */
@@ -321,6 +368,7 @@ public final class Session {
   public void serverName(String host) {
     serverName = host;
     table = NO_TABLE;
+    scope = NO_TABLE;
   }
 
   public @Nullable String serverName() {

@@ -15,6 +15,7 @@ public final class WatchedKeys {
   private final int table;
   private final Map<Bytes, byte[]> stamps = new LinkedHashMap<>();
   private boolean spansTables;
+  private boolean touched;
   private long bytes;
 
   public WatchedKeys(int table) {
@@ -41,6 +42,13 @@ public final class WatchedKeys {
   public boolean spansTables() {
     return spansTables;
   }
+
+  /** The whole table was replaced. */
+  public void touch() {
+    touched = true;
+  }
+
+  public boolean isTouched() { return touched; }
 
   /** A key that is watched already keeps its first stamp. */
   public void add(byte[] key, byte[] stamp) {

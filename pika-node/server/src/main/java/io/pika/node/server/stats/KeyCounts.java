@@ -27,8 +27,15 @@ public final class KeyCounts {
   /** Sets the pause between those refreshes: 50 seconds per million keys. */
   private static final long KEYS_PER_PAUSE_MS = 20;
 
-  public record Figures(long keys, long expiring, long averageTtlMs, long hits, long misses, long expired) {
-    public static final Figures NONE = new Figures(0, 0, 0, 0, 0, 0);
+  public record Figures(long keys, long expiring, long averageTtlMs, long hits, long misses, long expired,
+      long evicted) {
+    public static final Figures NONE = new Figures(0, 0, 0, 0, 0, 0, 0);
+
+    /** The counters of two databases together, without their keys. */
+    public Figures plusCounters(Figures other) {
+      return new Figures(0, 0, 0, hits + other.hits, misses + other.misses, expired + other.expired,
+          evicted + other.evicted);
+    }
   }
 
   /** Asks the leaders of a table and sums their answers. */
@@ -41,7 +48,7 @@ public final class KeyCounts {
       long[] counts = counters.values;
       long[] ttls = expiring.values;
       return new Figures(keys, Math.min(keys, ttls[0]), (long) (1000.0 * ttls[1] / Math.max(1, ttls[0])),
-          counts[1], counts[2], counts[3]);
+          counts[1], counts[2], counts[3], counts[4]);
     }
   }
 
@@ -86,7 +93,7 @@ public final class KeyCounts {
   /** The last known figures with a current key count, without asking anybody. */
   public Figures last(int table, long keys) {
     Known known = tables.get(table);
-    return known == null ? new Figures(keys, 0, 0, 0, 0, 0) : known.figures(keys);
+    return known == null ? new Figures(keys, 0, 0, 0, 0, 0, 0) : known.figures(keys);
   }
 
   public void forget(int table) {
@@ -96,7 +103,7 @@ public final class KeyCounts {
   /** The last answer to one probe, of which at most one is in flight. */
   private final class Cached {
     private final KeyCountProbe probe;
-    private volatile long[] values = new long[4];
+    private volatile long[] values = new long[5];
     private CompletableFuture<Boolean> latest = CompletableFuture.completedFuture(true);
     private boolean inFlight;
     private long answeredAtMs = timer.nowMs();

@@ -1,6 +1,7 @@
 package io.pika.node.store.api;
 
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -97,6 +98,11 @@ public interface KeySpace {
   /** Sets the instant at which a live key goes; 0: never. False if the key was not there. An instant that is not
    * after {@link #nowMs()} deletes the key. */
   boolean expireAt(byte[] key, long atMs);
+
+  /** See {@link KeyAccesses#frequency}. */
+  default OptionalInt frequency(byte[] key) {
+    return OptionalInt.empty();
+  }
 
   /** How many keys there are, with those that have expired and are not deleted yet. */
   long keys();

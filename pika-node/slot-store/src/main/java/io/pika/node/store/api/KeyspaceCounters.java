@@ -1,4 +1,8 @@
 package io.pika.node.store.api;
 
 /** The keyspace counters that INFO reports, for one slot or summed over several. */
-public record KeyspaceCounters(long hits, long misses, long expiredKeys) {}
+public record KeyspaceCounters(long hits, long misses, long expiredKeys, long evictedKeys) {
+  public KeyspaceCounters(long hits, long misses, long expiredKeys) {
+    this(hits, misses, expiredKeys, 0);
+  }
+}

@@ -1,6 +1,7 @@
 package io.pika.node.store.api;
 
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,11 @@ public abstract class WrappedKeySpace implements KeySpace {
   @Override
   public boolean expireAt(byte[] key, long atMs) {
     return keys.expireAt(key, atMs);
+  }
+
+  @Override
+  public OptionalInt frequency(byte[] key) {
+    return keys.frequency(key);
   }
 
   @Override

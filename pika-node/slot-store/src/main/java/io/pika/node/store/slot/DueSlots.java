@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 
 /**
  * The slots in which a key expires, ordered by when the first one may: one entry a slot, however many keys. Any
@@ -69,6 +71,13 @@ public final class DueSlots {
   /** Unix time in milliseconds; {@link Long#MAX_VALUE}: there is none. */
   public synchronized long firstMs() {
     return queue.isEmpty() ? Long.MAX_VALUE : queue.first().atMs();
+  }
+
+  /** The same for some slots of one table. A slot that is being worked on is missing. */
+  public synchronized long firstMs(int table, int fromSlot, int toSlot) {
+    return IntStream.rangeClosed(fromSlot, toSlot).mapToObj(slot -> bySlot.get(new Slot(table, slot)))
+        .filter(Objects::nonNull).mapToLong(Due::atMs).min()
+        .orElse(Long.MAX_VALUE);
   }
 
   /** Takes out up to so many slots that are due, the longest due first. */

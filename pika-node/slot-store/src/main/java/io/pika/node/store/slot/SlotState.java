@@ -90,6 +90,7 @@ public final class SlotState {
   private long hits;
   private long misses;
   private long expiredKeys;
+  private long evictedKeys;
   /** The table was dropped: nothing of it goes to RocksDB any more. */
   private boolean gone;
   /** Held by {@link WatchLogs}; null: nobody watched the slot. */
@@ -357,7 +358,21 @@ public final class SlotState {
     }
   }
 
-  /** The same for elements of a collection. */
+  /** An expired key is deleted. For WATCH it has changed already, by its time. */
+  public void touchExpired(byte[] key) {
+    if (listener != null) {
+      listener.written(key);
+    }
+  }
+
+  /** The record that is being made deletes all keys. */
+  public void touchAll() {
+    if (listener != null) {
+      listener.cleared();
+    }
+  }
+
+  /** The record that is being made writes elements of a collection. */
   public void touch(long collection) {
     WatchLog log = watchLog();
     if (log != null) {
@@ -370,24 +385,30 @@ public final class SlotState {
     misses += missed;
   }
 
+  public void countEvictedKeys(int count) {
+    evictedKeys += count;
+  }
+
   public void countExpiredKey() {
     expiredKeys++;
   }
 
   public KeyspaceCounters counters() {
-    return new KeyspaceCounters(hits, misses, expiredKeys);
+    return new KeyspaceCounters(hits, misses, expiredKeys, evictedKeys);
   }
 
   public void restoreCounters(KeyspaceCounters before) {
     hits = before.hits();
     misses = before.misses();
     expiredKeys = before.expiredKeys();
+    evictedKeys = before.evictedKeys();
   }
 
   public void resetCounters() {
     hits = 0;
     misses = 0;
     expiredKeys = 0;
+    evictedKeys = 0;
   }
 
   /** Returns whether this is earlier than any expiry scheduled so far. */

@@ -236,7 +236,8 @@ final class TableWorker {
     }
     boolean due = failed || maintenanceOwed || (!inspected && needsInspection(table))
         || uploader.needsMaintenance(policy, windowStartMs);
-    if (!due && uploader.unfoldedEnd() > quotaFoldEnd && !uploader.isFolding() && meter.isOverQuota(table)) {
+    if (!due && uploader.unfoldedEnd() > quotaFoldEnd && !uploader.isFolding()
+        && (meter.isOverQuota(table) || looksOverBudget())) {
       return () -> {
         quotaFoldEnd = uploader.unfoldedEnd();
         return maintain(FoldPolicy.OVER_QUOTA, windowStartMs);
@@ -330,8 +331,15 @@ final class TableWorker {
   private boolean maintain(FoldPolicy policy, long windowStartMs) throws StorageException {
     uploader.maintain(policy, windowStartMs);
     maintenanceOwed = false;
-    meter.stored(id, uploader.liveBytes());
+    // The log of a cache is mostly keys that it has evicted since, so only a fold can show that it is too large.
+    meter.stored(id,
+        looksOverBudget() ? Math.max(uploader.foldedBytes(), meter.evictAtBytes(id)) : uploader.liveBytes());
     return true;
+  }
+
+  private boolean looksOverBudget() {
+    long budget = meter.evictAtBytes(id);
+    return budget > 0 && uploader.liveBytes() > budget;
   }
 
   private boolean drop() throws StorageException {

@@ -31,6 +31,7 @@ public final class TableUploader {
   private final Retention retention;
   private boolean stalled;
   private long liveBytes;
+  private long foldedBytes;
   private long unfoldedEnd;
 
   public TableUploader(StoredTable table, Executors executors) {
@@ -129,6 +130,11 @@ public final class TableUploader {
     return liveBytes;
   }
 
+  /** The part of {@link #liveBytes} that is not log. */
+  public long foldedBytes() {
+    return foldedBytes;
+  }
+
   /** As of the last {@link #maintain}: the WAL offset at which the deltas end; 0 if there are none. */
   public long unfoldedEnd() {
     return unfoldedEnd;
@@ -160,7 +166,8 @@ public final class TableUploader {
       jobs.startDue(policy);
     }
     stalled = isTailFull(head);
-    liveBytes = Images.dataBytes(head.getImage()) + head.getWalEnd() - head.getImage().getWalEnd();
+    foldedBytes = Images.dataBytes(head.getImage());
+    liveBytes = foldedBytes + head.getWalEnd() - head.getImage().getWalEnd();
     unfoldedEnd = head.getDeltasCount() == 0 ? 0 : head.getWalEnd();
     retention.observe(head);
     retention.advance(windowStartMs);

@@ -1,0 +1,16 @@
+package io.pika.manager.state.request;
+
+/** Changes to what a table is to its clients, and for how long. All need feature level 3. */
+public sealed interface IdentityRequest extends Request.OfIdentity {
+  /** Has gateways hold the requests for the tables that a restore in place or a swap is about to exchange. */
+  record HoldTables(long job) implements IdentityRequest {}
+
+  /** Makes a tenant's databases one server, or separate ones. Their attachments must have been copied. */
+  record ShareDatabases(int tenant, boolean shared) implements IdentityRequest {}
+
+  /** Sets when a branch is dropped; 0 means never. */
+  record ExpireBranch(int table, long atMs) implements IdentityRequest {}
+
+  /** See {@link io.pika.core.model.Tenancy#evictAtBytes}. */
+  record SetEvictAt(int table, long bytes) implements IdentityRequest {}
+}
