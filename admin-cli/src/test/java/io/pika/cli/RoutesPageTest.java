@@ -136,10 +136,9 @@ class RoutesPageTest {
         needed.add(value(parameter.type()));
       }
     }
-    // --suspend-after, --retention and --compute exclude the options of classic tables.
-    further.add(further.stream()
-        .filter(option -> !option.contains("--suspend-after") && !option.contains("--retention")
-            && !option.contains("--compute"))
+    // These exclude the options for replication.
+    Set<String> settings = Set.of("--suspend-after", "--retention", "--compute", "--eviction", "--ttl");
+    further.add(further.stream().filter(option -> option.stream().noneMatch(settings::contains))
         .flatMap(List::stream)
         .toList());
     return further.stream().map(more -> {

@@ -37,7 +37,8 @@ public final class AttachmentCopies {
     Map<String, Bytes> now = SharedDatabases.contents(state, holder, kind);
     List<AttachmentEdit> edits = Stream
         .concat(now.keySet().stream().filter(name -> !wanted.containsKey(name)).map(AttachmentEdit::remove),
-            wanted.entrySet().stream().filter(each -> !Objects.equals(each.getValue(), now.get(each.getKey())))
+            wanted.entrySet().stream()
+                .filter(each -> !Objects.equals(each.getValue(), now.get(each.getKey())))
                 .map(each -> AttachmentEdit.put(each.getKey(), each.getValue())))
         .toList();
     int batch = Math.min(AttachmentEdit.MAX_EDITS, MAX_EDIT_BYTES / kind.maxBytes());

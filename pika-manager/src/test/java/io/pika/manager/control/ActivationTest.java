@@ -124,7 +124,8 @@ final class ActivationTest {
     assertThat(sim.phase(shop)).isEqualTo(Phase.WAKING);
     sim.kill(sim.activate(shop));
     sim.run(1200);
-    assertThat(activation()).isEqualTo(Activation.of(Phase.SUSPENDED, 0));
+    assertThat(activation())
+        .isEqualTo(Activation.of(Phase.SUSPENDED, 0).withNextExpiry(Activation.UNKNOWN_EXPIRY));
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.pika.core.rpc.UsageBatch;
 import io.pika.manager.backup.BackupJobs;
 import io.pika.manager.branch.BranchTasks;
 import io.pika.manager.branch.DescriptorPublisher;
+import io.pika.manager.branch.ExchangeTasks;
 import io.pika.manager.control.Term;
 import io.pika.manager.rest.RestTestServer.Answer;
 import io.pika.manager.rest.http.Tokens;
@@ -51,7 +52,8 @@ public final class TenantFixture implements AutoCloseable {
     Map<JobKind, Task> tasks = new EnumMap<>(new BranchTasks(server.channels).byKind());
     tasks.putAll(BackupJobs.tasks());
     Term term = server.term();
-    workers = List.of(new Workers<>("tasks", () -> term, new TaskRunner(server.channels, tasks)),
+    workers = List.of(
+        new Workers<>("tasks", () -> term, new TaskRunner(server.channels, ExchangeTasks.around(tasks))),
         new Workers<>("descriptors", () -> term, new DescriptorPublisher(server.channels)),
         new Workers<>("tenants", () -> term, new TenantMaintenance()));
     workers.forEach(Workers::start);

@@ -46,7 +46,8 @@ final class TenantIsolationTest {
   /** By the last segment of the path. A new route that needs a body fails its positive control until it has one here. */
   private static final Map<String, String> BODIES = Map.ofEntries(Map.entry("tables", "{'name':'NAME'}"),
       Map.entry("rename", "{'name':'NAME'}"), Map.entry("branches", "{'name':'NAME'}"),
-      Map.entry("restore", "{'name':'NAME'}"),
+      Map.entry("restore", "{'name':'NAME'}"), Map.entry("reset", "{'keepAs':'NAME'}"),
+      Map.entry("ttl", "{'ttl':'1d'}"), Map.entry("eviction", "{'eviction':'allkeys-lru'}"),
       Map.entry("tokens", "{'name':'NAME','role':'admin'}"),
       Map.entry("password", "{'password':'new password'}"),
       Map.entry("cross-slot", "{'crossSlot':'serve'}"), Map.entry("suspend-after", "{'suspendAfter':'1m'}"),
@@ -101,6 +102,12 @@ final class TenantIsolationTest {
       }
       checkQueries(route);
     }
+    for (String name : FOREIGN_NAMES) {
+      String path = "/backups/orders/restore";
+      String body = "{'replace':'" + name + "'}";
+      assertThat(text(acmeShared.call("POST", path, body)))
+          .isEqualTo(text(acmeAlone.call("POST", path, body))).matches("40[04] .*");
+    }
     for (Route route : routes()) {
       if (route.audience() != Route.Audience.OPERATORS) {
         checkOwn(route);
@@ -153,7 +160,8 @@ final class TenantIsolationTest {
         + (lastSegment(route).equals("history") ? "?table=orders" : "");
     if (body(route, "NAME").contains("NAME")) {
       for (String name : List.of("rival/secret", "rival/new", "default/new")) {
-        assertThat(compare(route, path, name).status()).as("%s as %s", route.path(), name).isEqualTo(400);
+        assertThat(compare(route, path, name).status()).as("%s as %s", route.path(), name)
+            .isEqualTo(isInPlace(route) ? 404 : 400);
       }
     }
     if (lastSegment(route).equals("wake")) {
@@ -161,7 +169,9 @@ final class TenantIsolationTest {
       shared.addCompute();
     }
     // The names that others use are free in this tenant.
-    String name = Map.of("rename", "orders", "branches", "secret", "restore", "rival")
+    String name = Map
+        .of("rename", "orders", "branches", "secret", "restore", isInPlace(route) ? "orders-branch" : "rival",
+            "reset", "more")
         .getOrDefault(lastSegment(route), "hidden");
     Answer answer = compare(route, path, name);
     String key = route.method().name() + " " + relative(route);
@@ -209,9 +219,16 @@ final class TenantIsolationTest {
     if (!Set.of("POST", "PUT").contains(route.method().name())) {
       return "";
     }
+    if (isInPlace(route)) {
+      return "{'from':'NAME','keepAs':'kept'}".replace("NAME", name);
+    }
     return relative(route).equals("/session/password")
         ? "{'password':'old','newPassword':'new'}"
         : BODIES.getOrDefault(lastSegment(route), "").replace("NAME", name);
+  }
+
+  private static boolean isInPlace(Route route) {
+    return relative(route).equals("/tables/{table}/restore");
   }
 
   private Map<String, List<String>> foreignParameters() throws Exception {
@@ -246,7 +263,8 @@ final class TenantIsolationTest {
 
   private static String ownPath(Route route, TenantFixture cluster) {
     return fill(route, parameter -> switch (parameter) {
-      case "table", "account" -> "orders";
+      case "table" -> Set.of("reset", "ttl").contains(lastSegment(route)) ? "orders-branch" : "orders";
+      case "account" -> "orders";
       case "tenant" -> "acme";
       case "user" -> "app";
       case "token" -> Integer.toString(HexFormat.fromHexDigits(Tokens.hash("acme/orders"), 0, 7));

@@ -214,9 +214,7 @@ public final class NodeMain implements AutoCloseable {
     int self = identity.nodeId();
     TopologyLeadership leadership = new TopologyLeadership(topology, node.lease, node.promises, self);
     SystemTimer timer = closing(SystemTimer.pauseAware());
-    ClusterSecret secret = node.roles.isCompute()
-        ? new ClusterSecret(control.computePeerKey())
-        : node.secrets.forPeers(identity.clusterId());
+    ClusterSecret secret = peerSecret(node, identity);
     PeerStreams streams = new PeerStreams(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random);
     PeerNetwork raftNetwork = closing(new PeerNetwork(topology, streams, node.listeners.peers()));
     Announcements.listen(raftNetwork, topology);
@@ -273,6 +271,12 @@ public final class NodeMain implements AutoCloseable {
     LOG.info("node {} serves clients on {}, peers on {}, metrics on {}", self, node.listeners.clients(),
         node.listeners.peers(), node.listeners.admin());
     return shutdown(node, data, peerServer);
+  }
+
+  private static ClusterSecret peerSecret(Joined node, NodeIdentity identity) {
+    return node.roles.isCompute()
+        ? new ClusterSecret(node.control.computePeerKey())
+        : node.secrets.forPeers(identity.clusterId());
   }
 
   private static GracefulShutdown shutdown(Joined node, @Nullable DataPlane data, PeerServer peerServer) {

@@ -24,6 +24,7 @@ class NodeSettingsTest {
       tls-port: 0
       tls-bind:
       tenant-domain:
+      proxy-protocol-from:
       region-secret-file:
       region-ca-file:
       tls-cert-file:

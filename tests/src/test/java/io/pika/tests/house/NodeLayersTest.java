@@ -28,14 +28,14 @@ class NodeLayersTest {
       engine.task
       engine.replay
       engine.executor
-      engine.scan engine.fastpath engine.background
+      engine.scan engine.fastpath engine.background engine.eviction
       engine
       command.args command.registry
       command.reply
       command.string command.hash command.list command.set command.zset command.stream command.script
       command.generic
       command
-      server.spi server.stats server.session
+      server.spi server.stats server.session server.socket
       server.auth server.local
       server.connection server.replica
       server.handler
@@ -69,7 +69,8 @@ class NodeLayersTest {
   @Test
   void engineIsUsedThroughItsApi() {
     assertApi("engine", "engine.Engine", "engine.spi", "engine.task", "engine.scan", "engine.fastpath",
-        "engine.background", "engine.executor.SlotExecutor", "engine.executor.Workers",
+        "engine.background", "engine.eviction.Evictor", "engine.eviction.EvictionRule",
+        "engine.executor.SlotExecutor", "engine.executor.Workers",
         "engine.executor.SlotLocks",
         "engine.executor.DiskReaders", "engine.executor.HotKeys", "engine.executor.ReplicaBatch");
   }

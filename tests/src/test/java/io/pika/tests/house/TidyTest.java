@@ -103,7 +103,10 @@ class TidyTest {
     Pattern imports = Pattern
         .compile("^import (static )?(lombok|jakarta\\.inject|javax\\.inject|com\\.google\\.inject"
             + "|dagger|org\\.springframework|org\\.mockito|org\\.easymock)\\b");
-    assertThat(linesWith(JAVA, imports.asPredicate())).isEmpty();
+    // SpringSessions is an application that a test runs against the product.
+    assertThat(linesWith(
+        JAVA.stream().filter(file -> !file.name().endsWith("/tests/tenant/SpringSessions.java")).toList(),
+        imports.asPredicate())).isEmpty();
   }
 
   @Test

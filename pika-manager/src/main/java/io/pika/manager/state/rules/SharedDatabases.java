@@ -15,7 +15,7 @@ import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -39,31 +39,32 @@ public final class SharedDatabases {
   }
 
   /** The contents of a table's or a shared server's attachments, by name. */
-  public static SortedMap<String, Bytes> contents(StateView state, int holder, AttachmentKind kind) {
-    SortedMap<String, Bytes> contents = new TreeMap<>();
+  public static NavigableMap<String, Bytes> contents(StateView state, int holder, AttachmentKind kind) {
+    NavigableMap<String, Bytes> contents = new TreeMap<>();
     state.attachments(holder, kind)
         .forEach((key, attachment) -> contents.put(key.name(), attachment.content()));
     return contents;
   }
 
   /** What the server of separate databases has to get. Where they disagree, the lowest table id wins, and {@link #conflict} objects. */
-  public static SortedMap<String, Bytes> merged(StateView state, int tenant, AttachmentKind kind) {
-    SortedMap<String, Bytes> all = new TreeMap<>();
+  public static NavigableMap<String, Bytes> merged(StateView state, int tenant, AttachmentKind kind) {
+    NavigableMap<String, Bytes> all = new TreeMap<>();
     numbered(state, tenant).forEach(table -> contents(state, table.id(), kind).forEach(all::putIfAbsent));
     all.keySet().removeIf(name -> staysWithTable(kind, name));
     return all;
   }
 
   /** What a shared database has to get before it is separate. */
-  public static SortedMap<String, Bytes> separated(StateView state, TableRecord table, AttachmentKind kind) {
-    SortedMap<String, Bytes> all = contents(state, table.holder(), kind);
+  public static NavigableMap<String, Bytes> separated(StateView state, TableRecord table,
+      AttachmentKind kind) {
+    NavigableMap<String, Bytes> all = contents(state, table.holder(), kind);
     all.putAll(own(state, table, kind));
     return all;
   }
 
   /** The attachments that a shared database keeps for itself. */
-  public static SortedMap<String, Bytes> own(StateView state, TableRecord table, AttachmentKind kind) {
-    SortedMap<String, Bytes> own = contents(state, table.id(), kind);
+  public static NavigableMap<String, Bytes> own(StateView state, TableRecord table, AttachmentKind kind) {
+    NavigableMap<String, Bytes> own = contents(state, table.id(), kind);
     own.keySet().removeIf(name -> !staysWithTable(kind, name));
     return own;
   }
@@ -71,7 +72,7 @@ public final class SharedDatabases {
   /** Why separate databases cannot become one server, if they cannot. */
   public static @Nullable Refusal conflict(StateView state, int tenant) {
     for (AttachmentKind kind : KINDS) {
-      SortedMap<String, Bytes> merged = merged(state, tenant, kind);
+      NavigableMap<String, Bytes> merged = merged(state, tenant, kind);
       for (TableRecord table : numbered(state, tenant)) {
         for (Map.Entry<String, Bytes> each : contents(state, table.id(), kind).entrySet()) {
           if (!each.getValue().equals(merged.getOrDefault(each.getKey(), each.getValue()))) {

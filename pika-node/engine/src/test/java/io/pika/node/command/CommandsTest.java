@@ -74,8 +74,10 @@ class CommandsTest {
   void copiesDoNotLeaveTheTable() {
     run("SET", "k", "v");
     assertThat(run("COPY", "k", "o", "DB", "1"))
-        .isEqualTo(Reply.error("ERR Copying to another database is not allowed in cluster mode"));
+        .isEqualTo(Reply.error("ERR a transaction or script cannot copy to another database"));
     assertThat(run("COPY", "k", "o", "DB", "one")).isEqualTo(Reply.NOT_AN_INTEGER);
+    assertThat(run("COPY", "k", "o", "DB", "-1", "junk"))
+        .isEqualTo(Reply.error("ERR DB index is out of range"));
     assertThat(run("COPY", "k", "o", "DB")).isEqualTo(Reply.SYNTAX_ERROR);
   }
 

@@ -238,7 +238,7 @@ class ScriptClusterTest {
     RespConnection third = client(3, "one");
     String script = "redis.call('set', KEYS[1], 'x') redis.call('spublish', KEYS[1], 's')"
         + " return redis.call('publish', 'news', 'first') + redis.call('publish', 'news', 'second')";
-    assertThat(answer(third, "EVAL", script, "1", FIRST)).isEqualTo(":0\r\n");
+    assertThat(answer(third, "EVAL", script, "1", FIRST)).isEqualTo(":4\r\n");
     for (String content : List.of("first", "second")) {
       assertThat(near.read().items().getLast().text()).isEqualTo(content);
       assertThat(far.read().items().getLast().text()).isEqualTo(content);
@@ -255,12 +255,12 @@ class ScriptClusterTest {
     RespConnection third = client(3, "one");
     answer(third, "FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('say',"
         + " function(keys, args) return redis.call('publish', 'news', args[1]) end)");
-    assertThat(answer(third, "FCALL", "say", "1", FIRST, "function")).isEqualTo(":0\r\n");
+    assertThat(answer(third, "FCALL", "say", "1", FIRST, "function")).isEqualTo(":1\r\n");
     assertThat(hears.read().items().getLast().text()).isEqualTo("function");
     answer(third, "MULTI");
     answer(third, "EVAL", "return redis.call('publish', 'news', ARGV[1])", "1", FIRST, "transaction");
     answer(third, "SET", FIRST, "x");
-    assertThat(answer(third, "EXEC")).isEqualTo("*2\r\n:0\r\n+OK\r\n");
+    assertThat(answer(third, "EXEC")).isEqualTo("*2\r\n:1\r\n+OK\r\n");
     assertThat(hears.read().items().getLast().text()).isEqualTo("transaction");
   }
 

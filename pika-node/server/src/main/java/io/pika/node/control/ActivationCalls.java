@@ -9,7 +9,6 @@ import io.pika.core.rpc.SwapDatabasesReply;
 import io.pika.core.rpc.SwapDatabasesRequest;
 import io.pika.core.rpc.WakeTableReply;
 import io.pika.core.rpc.WakeTableRequest;
-import io.pika.node.server.spi.ManagerDatabases;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -4,8 +4,6 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.netty.channel.Channel;
 import io.netty.util.internal.PlatformDependent;
 import io.pika.core.bytes.Bytes;
-import io.pika.core.model.FeatureLevel;
-import io.pika.core.model.NodeInfo;
 import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
 import io.pika.core.rpc.Load;
@@ -27,7 +25,6 @@ import io.pika.node.engine.executor.Workers;
 import io.pika.node.engine.scan.RangeExecutor;
 import io.pika.node.gateway.ExpiryEventWakes;
 import io.pika.node.gateway.GatewayMetrics;
-import io.pika.node.gateway.KeyCountProbe;
 import io.pika.node.gateway.discovery.ClusterView;
 import io.pika.node.idle.TableActivity;
 import io.pika.node.isolation.WorkerShares;
@@ -52,13 +49,10 @@ import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.ClientConnections;
 import io.pika.node.server.connection.ClientServer;
 import io.pika.node.server.connection.ClientTls;
-import io.pika.node.server.connection.DatabaseTransfers;
 import io.pika.node.server.connection.Dispatcher;
 import io.pika.node.server.connection.EventLoopBatcher;
-import io.pika.node.server.connection.InputBudget;
 import io.pika.node.server.connection.Observers;
 import io.pika.node.server.connection.OutputBudget;
-import io.pika.node.server.connection.PendingReply;
 import io.pika.node.server.connection.ServerContext;
 import io.pika.node.server.connection.TableSwitches;
 import io.pika.node.server.connection.Transactions;
@@ -66,10 +60,12 @@ import io.pika.node.server.connection.UserChanges;
 import io.pika.node.server.connection.WakeOrder;
 import io.pika.node.server.handler.AclCommands;
 import io.pika.node.server.handler.ClientCommands;
+import io.pika.node.server.handler.ClusterCommand;
 import io.pika.node.server.handler.CommandCommands;
 import io.pika.node.server.handler.ConfigCommands;
 import io.pika.node.server.handler.ConnectionCommands;
 import io.pika.node.server.handler.DatabaseCommands;
+import io.pika.node.server.handler.DatabaseTransfers;
 import io.pika.node.server.handler.FunctionCommands;
 import io.pika.node.server.handler.InfoReport;
 import io.pika.node.server.handler.InfoSections;
@@ -100,6 +96,7 @@ import io.pika.node.server.replica.ReplicaServer;
 import io.pika.node.server.routing.KeyRouter;
 import io.pika.node.server.routing.WatchCommand;
 import io.pika.node.server.session.ClientPauses;
+import io.pika.node.server.socket.InputBudget;
 import io.pika.node.server.spi.ReplicaFreshness;
 import io.pika.node.server.spi.ServerParts;
 import io.pika.node.server.stats.KeyCounts;
@@ -118,7 +115,6 @@ import io.pika.proxy.activation.Activator;
 import io.pika.proxy.blocking.CrossSlotWaits;
 import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.protocol.Command;
-import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.ReplySink;
 import io.pika.proxy.routing.Router;
@@ -129,7 +125,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -205,7 +200,7 @@ public final class NodeServer implements AutoCloseable {
     this.eventSettings = new EventSettings(settings, parts.topology(),
         on -> parts.engine().store().ifPresent(store -> store.tellExpired(on)));
     this.keyEvents = new KeyEvents(pubSub, eventSettings);
-    ScriptRunner runner = scriptRunner(settings);
+    ScriptRunner runner = new ScriptRunner(ServerLimits.scriptBounds(settings), parts.nanoTime());
     this.libraries = new TableLibraries(parts.topology(), runner.libraries());
     this.scriptCache = new ScriptCache(new ScriptOwners(parts.topology(), connections::scopes),
         Runtime.getRuntime().maxMemory());
@@ -237,25 +232,29 @@ public final class NodeServer implements AutoCloseable {
     this.streaks = ThreadLocal
         .withInitial(() -> new EventLoopFastPath(parts.engine().newFastPath(parts.self()),
             router::streakRouter, new StatsBatch(statistics, parts.nanoTime())));
-    this.keyCounts = new KeyCounts(this::count, parts.timer());
+    this.keyCounts = new KeyCounts(new KeyCountRequests(parts, router)::send, parts.timer());
     this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock());
-    InputBudget budget = new InputBudget(ServerLimits.inputLimit(settings),
-        PlatformDependent.maxDirectMemory() / 8 * 5);
-    OutputBudget replies = new OutputBudget(connections::holders, () -> ServerLimits.outputLimit(settings));
-    this.context = new ServerContext(connections, statistics, slowLog, budget, replies,
-        pubSub.subscriptions(),
-        dispatcher(scripts), new EventLoopBatcher(parts.engine(), streaks::get),
-        ServerLimits.limits(settings),
-        parts.clock(), parts.nanoTime(), parts.timer());
+    this.context = context(settings, scripts);
     this.clients = new ClientServer(parts.transport().group(), context,
         settings.get(NodeSettings.TENANT_DOMAIN), admission.relays, admission.balancers);
     this.expiryWakes = new ExpiryEventWakes(parts.topology(), pubSub.subscriptions(),
         eventSettings::publishesExpiry, activator, parts.clock());
     this.load = new LoadMeter(statistics, parts.nanoTime());
     this.requestTimes = new RequestTimes(statistics.node());
-    follow(settings, budget);
+    ServerLimits.follow(settings, context, slowLog);
     parts.engine().executor().ifPresent(this::attach);
     parts.topology().listen(this::topologyChanged);
+  }
+
+  private ServerContext context(Settings settings, Scripts scripts) {
+    InputBudget budget = new InputBudget(ServerLimits.inputLimit(settings),
+        PlatformDependent.maxDirectMemory() / 8 * 5);
+    OutputBudget replies = new OutputBudget(connections::holders, () -> ServerLimits.outputLimit(settings));
+    return new ServerContext(connections, statistics, slowLog, budget, replies,
+        pubSub.subscriptions(),
+        dispatcher(scripts), new EventLoopBatcher(parts.engine(), streaks::get),
+        ServerLimits.limits(settings),
+        parts.clock(), parts.nanoTime(), parts.timer());
   }
 
   private ScriptingCommands scriptingCommands(ScriptRunner runner) {
@@ -268,13 +267,6 @@ public final class NodeServer implements AutoCloseable {
   private static OtherNodes otherNodes(ServerParts parts) {
     return new OtherNodes(parts.self(), parts.topology(), parts.upstream(),
         parts.settings().get(NodeSettings.BROADCAST_TIMEOUT));
-  }
-
-  private ScriptRunner scriptRunner(Settings settings) {
-    return new ScriptRunner(
-        new ScriptRunner.Bounds(() -> settings.get(NodeSettings.LUA_TIME_LIMIT),
-            () -> settings.get(NodeSettings.LUA_MEMORY_LIMIT)),
-        parts.nanoTime());
   }
 
   private Monitors monitors() {
@@ -316,23 +308,6 @@ public final class NodeServer implements AutoCloseable {
     return TableSlots.of(parts.topology().table(table));
   }
 
-  /** Settings that change while the node runs. */
-  private void follow(Settings settings, InputBudget budget) {
-    settings.onChange(NodeSettings.MAXCLIENTS, connections::most);
-    settings.onChange(NodeSettings.SLOWLOG_LOG_SLOWER_THAN, micros -> slowLog.threshold(micros));
-    settings.onChange(NodeSettings.SLOWLOG_MAX_LEN, slowLog::maxLength);
-    settings.onChange(NodeSettings.MAXMEMORY_CLIENTS,
-        bytes -> budget.limit(ServerLimits.inputLimit(settings)));
-    settings.onChange(NodeSettings.PROTO_MAX_BULK_LEN,
-        bytes -> context.limits(ServerLimits.limits(settings)));
-    settings.onChange(NodeSettings.CLIENT_QUERY_BUFFER_LIMIT,
-        bytes -> context.limits(ServerLimits.limits(settings)));
-    settings.onChange(NodeSettings.CLIENT_OUTPUT_BUFFER_LIMIT,
-        text -> context.limits(ServerLimits.limits(settings)));
-    settings.onChange(NodeSettings.TIMEOUT, seconds -> context.limits(ServerLimits.limits(settings)));
-    settings.onChange(NodeSettings.LONG_REPLY_TIMEOUT, time -> context.limits(ServerLimits.limits(settings)));
-  }
-
   private Dispatcher dispatcher(Scripts scripts) {
     TableAccess access = admission.tables;
     LoginCommands login = admission.login;
@@ -368,7 +343,7 @@ public final class NodeServer implements AutoCloseable {
         .on(Command.SCANDB, keyCountsByType::run)
         .on(Command.SLOTSHASHKEY, new SlotHashCommand(access)::run)
         .on(Command.CLIENT, clientCommands::run).on(Command.MONITOR, observers::monitor)
-        .on(Command.CLUSTER, this::describeCluster)
+        .on(Command.CLUSTER, new ClusterCommand(parts.self(), parts.topology())::run)
         .on(Command.REPLCONF, sync::configure).on(Command.SYNC, sync::sync)
         .on(Command.ROLE, (_, _, reply) -> reply.complete(ClusterView.ROLE))
         .on(Command.CONFIG,
@@ -387,15 +362,6 @@ public final class NodeServer implements AutoCloseable {
     replicas.add(known);
   }
 
-  private void describeCluster(ClientConnection connection, Request request, PendingReply reply) {
-    NodeInfo node = parts.topology().node(parts.self());
-    int port = ((InetSocketAddress) connection.channel().localAddress()).getPort();
-    reply.complete(node == null
-        ? Reply.error("CLUSTERDOWN this node is not in the cluster")
-        : new ClusterView(node, Objects.requireNonNullElse(connection.session().serverName(), node.host()),
-            port).answer(request));
-  }
-
   private BlockingDispatcher blocking() {
     Waits waits = new Waits(parts.self(), parts.topology(), new LocalBlockedRequests(parts.engine(), jobs),
         pools.late,
@@ -406,19 +372,6 @@ public final class NodeServer implements AutoCloseable {
         new CrossSlotWaits(parts.topology(), waits::begin, router::coordinate,
             parts.transport().group().next()),
         parts.nanoTime());
-  }
-
-  /** Nodes at feature level 1 may not know the probes, so only keys are counted there. */
-  private void count(Table table, KeyCountProbe probe, ReplySink sink) {
-    if (table.isServerless()) {
-      probe.send(parts.upstream(), table, sink);
-    } else if (parts.topology().config().featureLevel() >= FeatureLevel.SERVERLESS) {
-      router.routeToAll(table, probe.request(), 2, sink);
-    } else if (probe == KeyCountProbe.COUNTERS) {
-      router.routeToAll(table, Request.of("DBSIZE"), 2, keys -> sink.reply(Reply.array(keys)));
-    } else {
-      sink.reply(Reply.NIL);
-    }
   }
 
   private void countByType(Table table, ReplySink sink) {

@@ -2,7 +2,9 @@ package io.pika.node.server;
 
 import io.netty.util.internal.PlatformDependent;
 import io.pika.core.settings.Settings;
+import io.pika.node.script.ScriptRunner;
 import io.pika.node.server.connection.ServerContext;
+import io.pika.node.server.stats.SlowLog;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.settings.OutputLimit;
 import io.pika.proxy.protocol.RequestLimits;
@@ -51,4 +53,21 @@ final class ServerLimits {
         settings.get(NodeSettings.TIMEOUT), settings.get(NodeSettings.LONG_REPLY_TIMEOUT));
   }
 
+  /** Applies the settings that change while the node runs. */
+  static void follow(Settings settings, ServerContext context, SlowLog slowLog) {
+    settings.onChange(NodeSettings.MAXCLIENTS, context.connections()::most);
+    settings.onChange(NodeSettings.SLOWLOG_LOG_SLOWER_THAN, micros -> slowLog.threshold(micros));
+    settings.onChange(NodeSettings.SLOWLOG_MAX_LEN, slowLog::maxLength);
+    settings.onChange(NodeSettings.MAXMEMORY_CLIENTS, _ -> context.inputBudget().limit(inputLimit(settings)));
+    settings.onChange(NodeSettings.PROTO_MAX_BULK_LEN, _ -> context.limits(limits(settings)));
+    settings.onChange(NodeSettings.CLIENT_QUERY_BUFFER_LIMIT, _ -> context.limits(limits(settings)));
+    settings.onChange(NodeSettings.CLIENT_OUTPUT_BUFFER_LIMIT, _ -> context.limits(limits(settings)));
+    settings.onChange(NodeSettings.TIMEOUT, _ -> context.limits(limits(settings)));
+    settings.onChange(NodeSettings.LONG_REPLY_TIMEOUT, _ -> context.limits(limits(settings)));
+  }
+
+  static ScriptRunner.Bounds scriptBounds(Settings settings) {
+    return new ScriptRunner.Bounds(() -> settings.get(NodeSettings.LUA_TIME_LIMIT),
+        () -> settings.get(NodeSettings.LUA_MEMORY_LIMIT));
+  }
 }

@@ -230,7 +230,7 @@ class CacheMissTest {
     new Expirer(slot.executor, () -> Instant.ofEpochMilli(slot.bench.bench.nowMs++))
         .catchUp(RemoteSlot.TABLE, Duration.ofMinutes(1));
     assertThat(slot.bench.announced).hasSize(1500).doesNotHaveDuplicates();
-    assertThat(slot.onTable(slot.ranges::statistics)).isEqualTo("[:3, :0, :0, :999]");
+    assertThat(slot.onTable(slot.ranges::statistics)).isEqualTo("[:3, :0, :0, :999, :0]");
   }
 
   @Test

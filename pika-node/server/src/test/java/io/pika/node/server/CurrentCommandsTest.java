@@ -211,8 +211,8 @@ class CurrentCommandsTest {
         }
       }
     }
-    // Debugging aids, and moves between databases or servers.
-    assertThat(missing).containsExactlyInAnyOrder("pfdebug", "pfselftest", "script|debug", "move", "migrate");
+    // Debugging aids, and moves between servers.
+    assertThat(missing).containsExactlyInAnyOrder("pfdebug", "pfselftest", "script|debug", "migrate");
   }
 
   private static void dialogue(RedisServer oracle, String... lines) throws IOException {

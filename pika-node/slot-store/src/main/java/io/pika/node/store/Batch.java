@@ -395,7 +395,7 @@ public final class Batch {
 
   /** Whether a key of the running command's slot may have been changed, or has expired, since it was watched. */
   public boolean isTouched(byte[] key, WatchStamp stamp) {
-    return running().isTouched(key, stamp, epoch);
+    return running().watches().isTouched(key, stamp, epoch);
   }
 
   private SlotView running() {

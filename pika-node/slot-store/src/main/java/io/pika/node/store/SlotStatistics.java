@@ -35,7 +35,7 @@ public final class SlotStatistics {
   /** The caller holds the slot's lock. */
   public void countLookups(KeySpace keys, int hits, int misses) {
     if (!keys.isDryRun()) {
-      store.slots().anyState(keys.table(), keys.slot()).countLookups(hits, misses);
+      store.slots().anyState(keys.table(), keys.slot()).counters().countLookups(hits, misses);
     }
   }
 
@@ -47,7 +47,7 @@ public final class SlotStatistics {
   public KeyspaceCounters lookups(int table, int from, int to) {
     long[] sums = new long[4];
     forEachLoaded(table, from, to, slot -> {
-      KeyspaceCounters counters = slot.counters();
+      KeyspaceCounters counters = slot.counters().snapshot();
       sums[0] += counters.hits();
       sums[1] += counters.misses();
       sums[2] += counters.expiredKeys();
@@ -57,7 +57,7 @@ public final class SlotStatistics {
   }
 
   public void countEvicted(int table, int slot, int keys) {
-    forEachLoaded(table, slot, slot, state -> state.countEvictedKeys(keys));
+    forEachLoaded(table, slot, slot, state -> state.counters().countEvictedKeys(keys));
   }
 
   /** The hash by which {@link KeyAccesses} knows a key. */
@@ -66,7 +66,7 @@ public final class SlotStatistics {
   }
 
   public void reset(int table, int from, int to) {
-    forEachLoaded(table, from, to, SlotState::resetCounters);
+    forEachLoaded(table, from, to, state -> state.counters().reset());
   }
 
   private void forEachLoaded(int table, int from, int to, Consumer<SlotState> action) {

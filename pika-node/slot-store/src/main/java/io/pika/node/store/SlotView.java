@@ -22,6 +22,7 @@ import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
+import io.pika.node.store.slot.SlotWatches;
 import io.pika.node.store.slot.WatchLog;
 import io.pika.node.store.undo.CounterUndo;
 import io.pika.node.store.undo.SlotChanges;
@@ -277,7 +278,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
       announce('g', "del", key);
       return;
     }
-    slot.countExpiredKey();
+    slot.counters().countExpiredKey();
     if (batch.tellsExpired()) {
       announce('x', "expired", key);
     }
@@ -522,45 +523,13 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     forgetRead();
   }
 
-  /** What is to be known of a key to tell later whether it was touched. */
   WatchStamp watch(byte[] key, long epoch) {
     batch.store.watchLogs().watch(slot);
-    WatchStamp stamp = readStamp(key, epoch);
-    WatchLog log = slot.watchLog();
-    if (log != null && batch.mayMiss()) {
-      log.watched(epoch).add(key, stamp);
-    }
-    return stamp;
+    return watches().watch(key, read(key), epoch);
   }
 
-  private WatchStamp readStamp(byte[] key, long epoch) {
-    byte[] found = read(key);
-    if (found == null || Layout.expired(found, nowMs())) {
-      return new WatchStamp(epoch, slot.life(), slot.index(), slot.digest(), WatchStamp.ABSENT, 0);
-    }
-    long collection = Layout.isCollection(found) ? Layout.collectionOf(found) : 0;
-    return new WatchStamp(epoch, slot.life(), slot.index(), slot.digest(), Layout.goneAt(found), collection);
-  }
-
-  /** Whether a key may have been changed, or has expired, since it was stamped. */
-  boolean isTouched(byte[] key, WatchStamp stamp, long epoch) {
-    if (stamp.hasExpired(nowMs())) {
-      return true;
-    }
-    // After a wake, an encrypted table has the digest of its ciphertext. But a WAL never replaces a record within an epoch.
-    boolean sameRecords = stamp.digest() == slot.digest()
-        || (batch.mayMiss() && stamp.epoch() < epoch && slot.epoch() <= stamp.epoch());
-    if (stamp.index() == slot.index() && sameRecords) {
-      return false;
-    }
-    WatchLog log = slot.watchLog();
-    if (log != null && batch.mayMiss() && log.watched(epoch).isUnchanged(key, stamp)) {
-      return false;
-    }
-    if (stamp.epoch() != epoch || stamp.life() != slot.life()) {
-      return true;
-    }
-    return log == null || log.isTouched(key, stamp);
+  SlotWatches watches() {
+    return new SlotWatches(slot, batch.mayMiss(), nowMs());
   }
 
   int expireDue(int limit, long epoch) {

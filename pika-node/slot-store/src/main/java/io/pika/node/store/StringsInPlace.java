@@ -248,7 +248,7 @@ public final class StringsInPlace {
   /** Counts the reads of one command for INFO, in the slot of the current key. */
   public void countLookups(int hits, int misses) {
     SlotState slot = views[current].state();
-    slot.countLookups(hits, misses);
+    slot.counters().countLookups(hits, misses);
   }
 
   public int valueFrom() {

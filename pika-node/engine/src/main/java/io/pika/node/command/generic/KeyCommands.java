@@ -1,5 +1,6 @@
 package io.pika.node.command.generic;
 
+import io.pika.node.command.args.CopyOptions;
 import io.pika.node.command.args.ExpireTime;
 import io.pika.node.command.args.RawArguments;
 import io.pika.node.command.registry.HandlerRegistry;

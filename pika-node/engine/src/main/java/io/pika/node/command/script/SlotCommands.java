@@ -5,7 +5,7 @@ import io.pika.core.model.CrossSlot;
 import io.pika.core.model.Partitioner;
 import io.pika.node.acl.Denial;
 import io.pika.node.acl.UserReplies;
-import io.pika.node.command.generic.CopyOptions;
+import io.pika.node.command.args.CopyOptions;
 import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.command.registry.TableSlots;
 import io.pika.node.engine.task.Escalation;

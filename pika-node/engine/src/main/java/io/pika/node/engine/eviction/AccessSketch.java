@@ -99,7 +99,7 @@ final class AccessSketch {
     return cells.length < keys * CELLS_PER_KEY;
   }
 
-  /** Both halves get the old cells, because a key may be in either. For one thread, like {@link #age}. */
+  /** Both halves get the old cells, because a key may be in either. For one thread. */
   void grow() {
     int[] old = cells;
     int[] doubled = Arrays.copyOf(old, 2 * old.length);
@@ -107,7 +107,7 @@ final class AccessSketch {
     cells = doubled;
   }
 
-  void age(long nowMs) {
+  synchronized void age(long nowMs) {
     if (!counts && nowMs - startMs > MAX_AGE_MS) {
       long shiftMs = nowMs - startMs - MAX_AGE_MS / 2;
       int[] all = cells;

@@ -134,6 +134,7 @@ public final class Evictor implements AutoCloseable, MeterBinder {
 
   /** Returns when RocksDB may be closed. It does not wait for a remote read. */
   @Override
+  @SuppressWarnings("LockNotBeforeTry") // The lock is taken only to wait for the steps that are running.
   public void close() {
     closed = true;
     tables.values().forEach(TableEvictor::close);

@@ -121,19 +121,7 @@ public final class OpenGroup {
 
   /** How many entries are still to be delivered; null if it cannot be told without counting. */
   public @Nullable Long lag() {
-    long added = stream.entriesAdded();
-    if (added == 0) {
-      return 0L;
-    }
-    if (stream.rules() == StreamRules.REDIS_7_4 && (stream.length() == 0
-        || (stream.firstId().isAfter(lastId) && stream.firstId().isAfter(stream.maxDeletedId())))) {
-      return stream.length();
-    }
-    if (entriesRead != UNKNOWN && !stream.hasDeletedFrom(lastId)) {
-      return added - entriesRead;
-    }
-    Long read = stream.addedUntil(lastId);
-    return read == null ? null : added - read;
+    return EntriesRead.lag(stream, lastId, entriesRead);
   }
 
   /** Goes on behind another id. @param read or {@link #UNKNOWN} */
@@ -333,15 +321,7 @@ public final class OpenGroup {
   }
 
   private void advance(StreamId id) {
-    boolean skipsNothing = stream.rules() == StreamRules.REDIS_7_4
-        ? !stream.firstId().isAfter(lastId) && !stream.hasDeletedFrom(lastId)
-        : !stream.hasDeletedFrom(id);
-    if (entriesRead != UNKNOWN && skipsNothing) {
-      entriesRead++;
-    } else if (stream.entriesAdded() != 0) {
-      Long read = stream.addedUntil(id);
-      entriesRead = read == null ? UNKNOWN : read;
-    }
+    entriesRead = EntriesRead.after(stream, lastId, entriesRead, id);
     lastId = id;
   }
 
@@ -368,31 +348,24 @@ public final class OpenGroup {
     save();
   }
 
-  /** Which pending entries to list; both ends are included. @param consumer null: any @param count at most; 0: none */
-  public record PendingQuery(StreamId from, StreamId to, long count, long minIdleMs,
-      byte @Nullable [] consumer) {
-    public PendingQuery(StreamId from, StreamId to, long count) {
-      this(from, to, count, 0, null);
-    }
-  }
-
   /** Lists pending entries in the order of their ids. */
   public void eachPending(PendingQuery query, Consumer<StreamPending> each) {
-    OpenConsumer only = query.consumer == null ? null : find(query.consumer);
-    StreamId from = only == null ? first.from(query.from) : only.first().from(query.from);
-    if (query.consumer != null && only == null || from.isAfter(query.to)) {
+    byte[] consumer = query.consumer();
+    OpenConsumer only = consumer == null ? null : find(consumer);
+    StreamId from = only == null ? first.from(query.from()) : only.first().from(query.from());
+    if (consumer != null && only == null || from.isAfter(query.to())) {
       return;
     }
     StreamNames.Range range = only == null ? pendingFrom(from) : pendingOf(only, from);
     byte[] last = only == null
-        ? StreamNames.pending(number, query.to)
-        : StreamNames.pendingOf(number, only.number, query.to);
-    long left = query.count;
+        ? StreamNames.pending(number, query.to())
+        : StreamNames.pendingOf(number, only.number, query.to());
+    long left = query.count();
     try (ElementWalk walk = elements().walk(range.from(), StreamNames.after(last))) {
       while (left > 0 && walk.next()) {
         StreamId id = StreamNames.idOf(walk.name());
         Pending found = only == null ? Pending.decode(walk.value()) : pending(id);
-        if (found != null && isIdle(found, query.minIdleMs)) {
+        if (found != null && isIdle(found, query.minIdleMs())) {
           each.accept(new StreamPending(id, consumer(found.consumer()).name, found.deliveredMs(),
               found.deliveries()));
           left--;

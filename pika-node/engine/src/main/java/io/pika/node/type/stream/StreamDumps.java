@@ -2,7 +2,6 @@ package io.pika.node.type.stream;
 
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.Refusals;
-import io.pika.node.type.stream.OpenGroup.PendingQuery;
 import io.pika.proxy.rdb.RdbReader;
 import io.pika.proxy.rdb.RdbType;
 import io.pika.proxy.rdb.RdbWriter;

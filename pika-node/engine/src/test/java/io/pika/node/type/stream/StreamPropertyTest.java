@@ -136,7 +136,7 @@ class StreamPropertyTest {
   private static long check(OpenStream stream, OpenGroup group) {
     Map<String, Long> byConsumer = new HashMap<>();
     List<StreamPending> pending = new ArrayList<>();
-    group.eachPending(new OpenGroup.PendingQuery(StreamId.ZERO, StreamId.MAX, Long.MAX_VALUE), pending::add);
+    group.eachPending(new PendingQuery(StreamId.ZERO, StreamId.MAX, Long.MAX_VALUE), pending::add);
     pending.forEach(each -> byConsumer.merge(new String(each.consumer()), 1L, Long::sum));
     List<StreamConsumer> consumers = new ArrayList<>();
     group.eachConsumer(consumers::add);
@@ -147,7 +147,7 @@ class StreamPropertyTest {
     for (StreamConsumer consumer : consumers) {
       List<StreamPending> own = new ArrayList<>();
       group.eachPending(
-          new OpenGroup.PendingQuery(StreamId.ZERO, StreamId.MAX, Long.MAX_VALUE, 0, consumer.name()),
+          new PendingQuery(StreamId.ZERO, StreamId.MAX, Long.MAX_VALUE, 0, consumer.name()),
           own::add);
       assertThat(consumer.pending()).isEqualTo(own.size())
           .isEqualTo(Objects.requireNonNullElse(byConsumer.get(new String(consumer.name())), 0L));
@@ -159,7 +159,7 @@ class StreamPropertyTest {
     long[] sum = {0};
     OpenGroup.each(stream, group -> {
       List<StreamPending> found = new ArrayList<>();
-      group.eachPending(new OpenGroup.PendingQuery(StreamId.ZERO, StreamId.MAX, Long.MAX_VALUE), found::add);
+      group.eachPending(new PendingQuery(StreamId.ZERO, StreamId.MAX, Long.MAX_VALUE), found::add);
       sum[0] += found.size();
       assertThat(group.pendingEdges()).isEqualTo(found.isEmpty()
           ? List.of()

@@ -13,16 +13,14 @@ import io.pika.node.quota.Meters;
 import io.pika.node.server.local.CommandBatch;
 import io.pika.node.server.session.Addresses;
 import io.pika.node.server.session.Session;
+import io.pika.node.server.socket.ProxyProtocol;
 import io.pika.node.server.stats.StatsBatch;
-import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.ProtocolException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestLimits;
-import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.routing.RouteErrors;
 import java.util.Objects;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +47,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   private final Session session;
   private final ReplyQueue replies;
   private final OutputLimiter outputWatch;
-  private final MessageQueue messages = new MessageQueue();
+  private final MessageDelivery messages;
   private final ClientInput input;
   private final ClientFastPath streaks;
   private final CommandBatch batch;
@@ -74,9 +72,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   private long pendingBytes;
   /** Requests that were dispatched and are not answered, but for PUBLISH: those may follow each other. */
   private int unansweredCommands;
-  /** These two are also read by other threads, who may see older ones. */
+  /** Also read by other threads, who may see an older one. */
   private long lastActiveNanos;
-  private String lastCommand = "NULL";
   /** {@link EventLoopBatcher} has it among those whose turn is about to end. */
   boolean isReady;
   /** Of the request that is held until those before it on other connections have run. */
@@ -93,6 +90,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         !ProxyProtocol.isProxied(channel) && Addresses.isLoopback(channel.remoteAddress()));
     this.replies = new ReplyQueue(channel, session, meters.connect(session::table), this);
     this.outputWatch = new OutputLimiter(server, this, replies::isFetchHeldUp);
+    this.messages = new MessageDelivery(server, this);
     this.input = new ClientInput(server.inputBudget());
     this.streaks = new ClientFastPath(server, this, input);
     this.batch = batch;
@@ -172,7 +170,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
       progressed();
       outputWatch.taken();
       replies.writable();
-      takeMessages();
+      messages.take();
       resume();
     } else {
       outputWatch.check();
@@ -181,9 +179,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void drained() {
-    if (!messages.isEmpty()) {
-      EventLoopBatcher.guarded(this, ClientConnection::takeMessages);
-    }
+    messages.takeIfAny();
     resume();
   }
 
@@ -298,11 +294,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   private boolean mayGoOn() {
     boolean next = !paused && !streaks.isAway() && (!barrier || replies.isEmpty())
         && server.admitsMoreThan(replies.size());
-    return hasOutputRoom() && (ending || next);
-  }
-
-  boolean hasOutputRoom() {
-    return replies.hasRoom();
+    return replies.hasRoom() && (ending || next);
   }
 
   /** Dispatches what has been read, until there is no whole request any more or reason to stop. */
@@ -442,35 +434,14 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     return unansweredCommands > 0;
   }
 
-  /** From any thread. A client that takes its messages too slowly is disconnected. */
   @Override
   public void deliver(Message message) {
-    if (messages.add(message)) {
-      try {
-        channel.eventLoop().execute(() -> EventLoopBatcher.guarded(this, ClientConnection::takeMessages));
-      } catch (RejectedExecutionException stopping) {
-        messages.close();
-      }
-    }
-    long hardBytes = server.limits().messages().hardBytes();
-    if (hardBytes > 0 && messages.bytes() > hardBytes && channel.isOpen()) {
-      outputWatch.cutSlow(messages.bytes());
-    }
-  }
-
-  /** While the client takes nothing, nothing is asked for: the channel says when it can be written again. */
-  private void takeMessages() {
-    if (channel.isWritable()) {
-      messages.writing();
-      writeMessages();
-    }
+    messages.deliver(message);
   }
 
   /** Sends what has been published to this session, as far as the client takes it. */
   public void writeMessages() {
-    if (!messages.isEmpty()) {
-      replies.write(messages);
-    }
+    messages.write();
   }
 
   /** Hands the input that follows the current request over to a relay. */
@@ -576,11 +547,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     cut();
   }
 
-  /** A command is about to run: what CLIENT LIST shows as the last one. */
-  void ran(Command command, @Nullable SubCommand subCommand) {
-    lastCommand = subCommand == null ? command.redisName() : subCommand.redisName();
-  }
-
   /** The session's table, the same for a command and for all of a batch; null: there is none any more. */
   public @Nullable Table table() {
     if (batchTable == null || batchTable.id() != session.table()) {
@@ -607,10 +573,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
 
   public long id() {
     return id;
-  }
-
-  public String lastCommand() {
-    return lastCommand;
   }
 
   public long connectedAtNanos() {

@@ -140,7 +140,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
   /** Adds a streak if there is one. {@link #end} is called when the executor has run. */
   void add(EventLoopFastPath loop) {
     Session session = connection.session();
-    Table table = isDue && !isAway && !isServerless() && connection.hasOutputRoom()
+    Table table = isDue && !isAway && !isServerless() && connection.replies().hasRoom()
         && connection.batch().waiting().hasRoom()
             ? server.dispatcher().tableOfStreaks(session, input.unread())
             : null;
@@ -217,7 +217,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     leftAlone = 0;
     requestBytes = streak.requestBytes() / streak.size();
     replyBytes = Math.ceilDiv(streak.replies().readableBytes(), streak.size());
-    connection.ran(streak.commands()[streak.size() - 1], null);
+    connection.session().ran(streak.commands()[streak.size() - 1], null);
     if (answersAtOnce(streak, loop.tally())) {
       return false;
     }
@@ -338,7 +338,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
 
     @Override
     public void ran(int from, int to, Command[] commands, ByteBuf replies) {
-      connection.ran(commands[commands.length - 1], null);
+      connection.session().ran(commands[commands.length - 1], null);
       count(commands, requests.slice(from, to - from), first);
       meter().endBatch(streak.requestUnits(), replies.readableBytes());
       (from == 0 ? first : connection.expectReply(ALL)).endsBatchWith(streak.lastRequestUnits())
@@ -348,7 +348,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     @Override
     public void failed(int from, int to, Reply reply) {
       Request request = parse(requests.slice(from, to - from));
-      connection.ran(Objects.requireNonNull(request.command()), request.subCommand());
+      connection.session().ran(Objects.requireNonNull(request.command()), request.subCommand());
       connection.expectReply(request).prepaid(meter().prepay(request)).complete(reply);
     }
 

@@ -3,6 +3,7 @@ package io.pika.node.server.connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.pika.node.server.socket.InputBudget;
 import io.pika.proxy.protocol.ProtocolException;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestCumulator;

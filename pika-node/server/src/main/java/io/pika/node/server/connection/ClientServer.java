@@ -14,6 +14,8 @@ import io.netty.util.internal.PlatformDependent;
 import io.pika.node.gateway.region.Relays;
 import io.pika.node.gateway.region.Splice;
 import io.pika.node.server.session.Addresses;
+import io.pika.node.server.socket.ProxyProtocol;
+import io.pika.node.server.socket.ReadBuffers;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.Probes;
 import java.io.IOException;

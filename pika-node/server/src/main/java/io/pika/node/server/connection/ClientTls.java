@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslProvider;
 import io.pika.core.tls.ServerIdentity;
 import io.pika.node.server.session.Addresses;
 import io.pika.node.server.session.Session;
+import io.pika.node.server.socket.InputBudget;
 import java.io.IOException;
 import java.util.Locale;
 import javax.net.ssl.ExtendedSSLSession;

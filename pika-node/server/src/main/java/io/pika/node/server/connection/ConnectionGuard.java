@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.core.settings.Settings;
 import io.pika.node.server.auth.LeakyBuckets;
 import io.pika.node.server.session.Addresses;
+import io.pika.node.server.socket.ProxyProtocol;
 import io.pika.node.settings.NodeSettings;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

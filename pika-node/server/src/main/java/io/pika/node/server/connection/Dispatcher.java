@@ -2,6 +2,7 @@ package io.pika.node.server.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.pika.core.model.Table;
+import io.pika.node.command.args.OtherDatabase;
 import io.pika.node.engine.task.Block;
 import io.pika.node.gateway.readrouting.ReadOrder;
 import io.pika.node.gateway.readrouting.ReplicaRouter;
@@ -201,7 +202,7 @@ public final class Dispatcher {
     if (target == ReadOrder.Target.WAIT) {
       return false;
     }
-    connection.ran(command, null);
+    connection.session().ran(command, null);
     splitter.run(target, connection, request, connection.expectReply(request).prepaid(meter.takePrepaid()));
     return true;
   }
@@ -259,7 +260,7 @@ public final class Dispatcher {
         || Router.isOverSeveralSlots(connection.table(), request);
     boolean alone = BARRIERS.contains(command) || SUBSCRIBING.contains(command) || command == Command.WAIT
         || command == Command.WAITAOF || command == Command.PKCOST
-        || command == Command.CONFIG || DatabaseTransfers.isBetweenDatabases(request)
+        || command == Command.CONFIG || OtherDatabase.isNamedBy(request)
         || BlockingDispatcher.mayWait(request) || Observers.starts(request);
     boolean mayCrossSlots = !alone && transactions.mayCrossSlots(connection, request);
     if (mayCrossSlots && !connection.replies().isAllAnswered()) {
@@ -281,7 +282,7 @@ public final class Dispatcher {
       return Next.WHEN_ALL_ANSWERED;
     }
     boolean waits = alone || Transactions.isAlone(session, command);
-    connection.ran(command, request.subCommand());
+    connection.session().ran(command, request.subCommand());
     Request taken = BlockingDispatcher.mayWait(request) ? detach(request) : request;
     PendingReply reply = connection.expectReply(taken).prepaid(meter.takePrepaid());
     if (mayCrossSlots) {

@@ -170,7 +170,7 @@ public final class EventLoopBatcher {
     long bytes = 0;
     for (ClientConnection connection : turn) {
       CommandBatch batch = connection.batch();
-      if (!batch.mayJoin() || !connection.hasOutputRoom()) {
+      if (!batch.mayJoin() || !connection.replies().hasRoom()) {
         continue;
       }
       bytes += batch.bytes();

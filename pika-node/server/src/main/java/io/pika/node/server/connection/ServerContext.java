@@ -2,6 +2,7 @@ package io.pika.node.server.connection;
 
 import io.pika.core.time.TimeoutClock;
 import io.pika.node.notification.pubsub.Subscriptions;
+import io.pika.node.server.socket.InputBudget;
 import io.pika.node.server.stats.SlowLog;
 import io.pika.node.server.stats.Statistics;
 import io.pika.node.server.stats.StatsBatch;
@@ -113,7 +114,7 @@ public final class ServerContext {
         || command.has(Flag.SKIP_SLOWLOG);
   }
 
-  ClientConnections connections() {
+  public ClientConnections connections() {
     return connections;
   }
 

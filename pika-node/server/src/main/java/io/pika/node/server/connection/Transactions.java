@@ -4,7 +4,8 @@ import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Partitioner;
 import io.pika.core.model.Table;
-import io.pika.node.command.generic.CopyOptions;
+import io.pika.node.command.args.CopyOptions;
+import io.pika.node.command.args.OtherDatabase;
 import io.pika.node.command.generic.OneSlotTableCommands;
 import io.pika.node.engine.task.Transaction;
 import io.pika.node.server.auth.TableAccess;
@@ -189,7 +190,7 @@ public final class Transactions {
         && OneSlotTableCommands.SERVED.contains(command)
         && access.featureLevel() >= FeatureLevel.SERVERLESS;
     if (row.scope() == Scope.TABLE && !nested || command == Command.AUTH || command == Command.HELLO
-        || DatabaseTransfers.isBetweenDatabases(request)
+        || OtherDatabase.isNamedBy(request)
         || request.subCommand() == SubCommand.CLIENT_REPLY || subscribes || Observers.starts(request)) {
       return Reply.error("ERR '" + row.redisName() + "' cannot run in a transaction");
     }

@@ -318,7 +318,7 @@ public final class ClientCommands {
         + " qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0"
         + " rbp=0 obl=0 oll=0 omem=" + each.outputBytes() + " tot-mem="
         + (each.inputBytes() + each.outputBytes())
-        + " events=r cmd=" + each.lastCommand() + " user=" + user(session) + " redir="
+        + " events=r cmd=" + each.session().lastCommand() + " user=" + user(session) + " redir="
         + redirect(TrackedConnection.of(each)) + " resp=" + session.protocol() + " lib-name="
         + session.libraryName()
         + " lib-ver=" + session.libraryVersion() + "\n";

@@ -1,10 +1,10 @@
 package io.pika.node.server.handler;
 
 import io.pika.core.model.Table;
-import io.pika.node.command.generic.CopyOptions;
+import io.pika.node.command.args.CopyOptions;
+import io.pika.node.command.args.OtherDatabase;
 import io.pika.node.server.auth.TableAccess;
 import io.pika.node.server.connection.ClientConnection;
-import io.pika.node.server.connection.DatabaseTransfers;
 import io.pika.node.server.connection.Dispatcher;
 import io.pika.node.server.connection.PendingReply;
 import io.pika.node.server.session.Session;
@@ -40,7 +40,7 @@ public final class DatabaseCommands implements Dispatcher.KeyCommands {
       flushAll(session, request, reply);
     } else if (request.command() == Command.DBSIZE && session.table() == Session.NO_TABLE) {
       reply.complete(Reply.ZERO);
-    } else if (request.command() == Command.COPY && DatabaseTransfers.isBetweenDatabases(request)) {
+    } else if (request.command() == Command.COPY && OtherDatabase.isNamedBy(request)) {
       copy(connection, request, reply);
     } else {
       others.run(connection, request, reply);
@@ -49,7 +49,7 @@ public final class DatabaseCommands implements Dispatcher.KeyCommands {
 
   @Override
   public @Nullable Request inFrame(ClientConnection connection, Table table, Request request) {
-    return DatabaseTransfers.isBetweenDatabases(request) ? null : others.inFrame(connection, table, request);
+    return OtherDatabase.isNamedBy(request) ? null : others.inFrame(connection, table, request);
   }
 
   private void copy(ClientConnection connection, Request request, PendingReply reply) {

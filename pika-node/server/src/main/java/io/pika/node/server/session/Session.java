@@ -11,6 +11,8 @@ import io.pika.node.gateway.region.RelayedClient;
 import io.pika.node.notification.pubsub.OwnChannels;
 import io.pika.node.notification.pubsub.Subscriber;
 import io.pika.node.notification.pubsub.Subscriptions;
+import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.SubCommand;
 import java.net.InetSocketAddress;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,8 @@ public final class Session {
   private final boolean loopback;
   private volatile boolean relayed;
   private @Nullable InetSocketAddress address;
+  /** Also read by other threads, who may see an older one. */
+  private String lastCommand = "NULL";
   /** The TLS server name, if it is a tenant's. */
   private @Nullable String serverName;
   private volatile int table = FIRST_TABLE;
@@ -528,5 +532,14 @@ public final class Session {
       return false;
     }
     return replies == Replies.ON;
+  }
+
+  /** A command is about to run: what CLIENT LIST shows as the last one. */
+  public void ran(Command command, @Nullable SubCommand subCommand) {
+    lastCommand = subCommand == null ? command.redisName() : subCommand.redisName();
+  }
+
+  public String lastCommand() {
+    return lastCommand;
   }
 }

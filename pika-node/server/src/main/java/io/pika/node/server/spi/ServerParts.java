@@ -3,6 +3,7 @@ package io.pika.node.server.spi;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
 import io.pika.node.control.Attachments;
+import io.pika.node.control.ManagerDatabases;
 import io.pika.node.control.barrier.TopologyBarrier;
 import io.pika.node.engine.Engine;
 import io.pika.node.engine.spi.Leadership;

@@ -3,7 +3,7 @@ package io.pika.node.server.stats;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pika.core.model.Table;
-import io.pika.node.server.spi.ManagerDatabases;
+import io.pika.node.control.ManagerDatabases;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

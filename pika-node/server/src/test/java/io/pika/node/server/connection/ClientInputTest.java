@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.pika.node.server.socket.InputBudget;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestLimits;
 import java.util.Objects;

@@ -7,6 +7,7 @@ import io.pika.core.tls.PemFiles;
 import io.pika.core.tls.ServerIdentity;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.server.ServedNode;
+import io.pika.node.server.socket.InputBudget;
 import io.pika.testkit.tls.TestCertificate;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;

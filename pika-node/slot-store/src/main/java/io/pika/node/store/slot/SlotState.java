@@ -4,7 +4,6 @@ import io.pika.core.model.RaftEpoch;
 import io.pika.node.log.position.Digest;
 import io.pika.node.log.position.History;
 import io.pika.node.store.api.KeyListener;
-import io.pika.node.store.api.KeyspaceCounters;
 import io.pika.node.store.api.WriteTotals;
 import io.pika.node.store.cache.RowCache;
 import io.pika.node.store.cache.SlotRangeCache;
@@ -87,10 +86,7 @@ public final class SlotState {
   /** Its active layer should go to RocksDB soon: it has a deleted range, which frees space, or is in the way of an image or of walks. Read without the lock. */
   private volatile boolean flushRequested;
   /** See {@code SlotStatistics}. */
-  private long hits;
-  private long misses;
-  private long expiredKeys;
-  private long evictedKeys;
+  private final SlotCounters counters = new SlotCounters();
   /** The table was dropped: nothing of it goes to RocksDB any more. */
   private boolean gone;
   /** Held by {@link WatchLogs}; null: nobody watched the slot. */
@@ -380,35 +376,8 @@ public final class SlotState {
     }
   }
 
-  public void countLookups(int found, int missed) {
-    hits += found;
-    misses += missed;
-  }
-
-  public void countEvictedKeys(int count) {
-    evictedKeys += count;
-  }
-
-  public void countExpiredKey() {
-    expiredKeys++;
-  }
-
-  public KeyspaceCounters counters() {
-    return new KeyspaceCounters(hits, misses, expiredKeys, evictedKeys);
-  }
-
-  public void restoreCounters(KeyspaceCounters before) {
-    hits = before.hits();
-    misses = before.misses();
-    expiredKeys = before.expiredKeys();
-    evictedKeys = before.evictedKeys();
-  }
-
-  public void resetCounters() {
-    hits = 0;
-    misses = 0;
-    expiredKeys = 0;
-    evictedKeys = 0;
+  public SlotCounters counters() {
+    return counters;
   }
 
   /** Returns whether this is earlier than any expiry scheduled so far. */

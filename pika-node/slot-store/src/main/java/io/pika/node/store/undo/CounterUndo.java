@@ -11,19 +11,19 @@ public final class CounterUndo {
 
   public CounterUndo(SlotState slot) {
     this.slot = slot;
-    this.beforeBatch = slot.counters();
+    this.beforeBatch = slot.counters().snapshot();
     this.beforeCommand = beforeBatch;
   }
 
   public void beginCommand() {
-    beforeCommand = slot.counters();
+    beforeCommand = slot.counters().snapshot();
   }
 
   public void undoCommand() {
-    slot.restoreCounters(beforeCommand);
+    slot.counters().restore(beforeCommand);
   }
 
   public void undoBatch() {
-    slot.restoreCounters(beforeBatch);
+    slot.counters().restore(beforeBatch);
   }
 }

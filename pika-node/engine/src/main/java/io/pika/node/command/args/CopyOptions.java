@@ -1,4 +1,4 @@
-package io.pika.node.command.generic;
+package io.pika.node.command.args;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Tenant;

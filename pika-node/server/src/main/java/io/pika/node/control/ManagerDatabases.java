@@ -1,4 +1,4 @@
-package io.pika.node.server.spi;
+package io.pika.node.control;
 
 import io.pika.core.rpc.StoredBytesReply;
 import io.pika.core.rpc.SwapDatabasesReply;

@@ -1,4 +1,4 @@
-package io.pika.node.server.connection;
+package io.pika.node.server.socket;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -42,16 +42,16 @@ public final class ProxyProtocol implements MeterBinder {
   }
 
   /** The address that the balancer named, or else that of the socket. */
-  static @Nullable SocketAddress clientAddress(Channel channel) {
+  public static @Nullable SocketAddress clientAddress(Channel channel) {
     return isProxied(channel) ? channel.attr(CLIENT).get() : channel.remoteAddress();
   }
 
-  static boolean isProxied(Channel channel) {
+  public static boolean isProxied(Channel channel) {
     return channel.hasAttr(CLIENT);
   }
 
   /** Calls {@code serve} once the client's address is known. It adds the remaining handlers. */
-  void accept(Channel channel, Runnable serve) {
+  public void accept(Channel channel, Runnable serve) {
     if (channel.remoteAddress() instanceof InetSocketAddress peer
         && balancers.stream().anyMatch(network -> network.contains(peer.getAddress()))) {
       channel.pipeline().addLast(new HAProxyMessageDecoder(MAX_EXTENSION_BYTES),
@@ -97,7 +97,7 @@ public final class ProxyProtocol implements MeterBinder {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof ChannelInputShutdownEvent) {
-        context.close();
+        var _ = context.close();
       }
     }
 
@@ -115,7 +115,7 @@ public final class ProxyProtocol implements MeterBinder {
       refused.increment();
       LOG.debug("closing a connection from {}, which must begin with a PROXY protocol header: {}", balancer,
           why);
-      channel.close();
+      var _ = channel.close();
     }
   }
 

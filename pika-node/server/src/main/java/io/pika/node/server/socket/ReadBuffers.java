@@ -1,4 +1,4 @@
-package io.pika.node.server.connection;
+package io.pika.node.server.socket;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -12,16 +12,16 @@ import java.util.concurrent.atomic.AtomicLong;
  * Bounds the buffers of reads that are under way. With io_uring every connection that has bytes gets its buffer before the first of them is read, and 10,000
  * times 64 KB is more than a node has. Beyond the bound, reads are tiny. Any thread.
  */
-final class ReadBuffers {
+public final class ReadBuffers {
   private final AtomicLong lent = new AtomicLong();
   private final long limitBytes;
 
-  ReadBuffers(long limitBytes) {
+  public ReadBuffers(long limitBytes) {
     this.limitBytes = limitBytes;
   }
 
   /** Before its first read. */
-  void serve(Channel channel) {
+  public void serve(Channel channel) {
     channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator() {
       @Override
       @SuppressWarnings("deprecation") // Netty's signature

@@ -1,20 +1,21 @@
-package io.pika.node.server.connection;
+package io.pika.node.server.handler;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.model.Tenant;
 import io.pika.core.rpc.SwapDatabasesReply;
-import io.pika.node.command.generic.CopyOptions;
+import io.pika.node.command.args.CopyOptions;
 import io.pika.node.coordinator.KeyTransfers;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.server.auth.Databases;
 import io.pika.node.server.auth.TableAccess;
+import io.pika.node.server.connection.ClientConnection;
+import io.pika.node.server.connection.PendingReply;
 import io.pika.node.server.session.Session;
 import io.pika.node.server.spi.ServerParts;
 import io.pika.proxy.activation.Activator;
 import io.pika.proxy.protocol.Args;
-import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -34,13 +35,13 @@ public final class DatabaseTransfers {
   /** Each may hold a value in memory. */
   private static final int MAX_RUNNING = 1024;
   private static final int MAX_RUNNING_PER_TENANT = 128;
-  private static final RefusalException OUT_OF_RANGE = new RefusalException("ERR DB index is out of range");
-  private static final RefusalException SAME = new RefusalException(
+  private static final Reply.Err OUT_OF_RANGE = Reply.error("ERR DB index is out of range");
+  private static final Reply.Err SAME = Reply.error(
       "ERR source and destination objects are the same");
-  private static final RefusalException NOT_SHARED = new RefusalException(
+  private static final Reply.Err NOT_SHARED = Reply.error(
       "ERR keys move only between the databases 0 to 15 of a tenant with shared databases,"
           + " after a login that names no table; see 'pika tenant set --databases shared'");
-  private static final RefusalException BUSY = new RefusalException(
+  private static final Reply.Err BUSY = Reply.error(
       "TRYAGAIN too many commands between databases are running");
 
   private final ServerParts parts;
@@ -64,15 +65,10 @@ public final class DatabaseTransfers {
     this.keys = keys;
   }
 
-  public static boolean isBetweenDatabases(Request request) {
-    return request.command() == Command.MOVE || request.command() == Command.SWAPDB
-        || CopyOptions.databaseOf(request).isPresent();
-  }
-
   public void move(ClientConnection connection, Request request, PendingReply reply) {
     long index = new Args(request, 2).takeLong();
     if (access.isCurrent(connection.session(), index)) {
-      throw SAME;
+      throw new RefusalException(SAME);
     }
     transfer(connection.session(), KeyTransfers.Kind.MOVE, request, index, reply);
   }
@@ -161,10 +157,10 @@ public final class DatabaseTransfers {
 
   private static int checked(Session session, long index) {
     if (!session.sharesServer() || !session.spansDatabases()) {
-      throw NOT_SHARED;
+      throw new RefusalException(NOT_SHARED);
     }
     if (index < 0 || index >= Tenant.DATABASES) {
-      throw OUT_OF_RANGE;
+      throw new RefusalException(OUT_OF_RANGE);
     }
     return (int) index;
   }
@@ -213,7 +209,7 @@ public final class DatabaseTransfers {
 
   private synchronized void admit(int tenant) {
     if (runningInAll == MAX_RUNNING || running.getOrDefault(tenant, 0) == MAX_RUNNING_PER_TENANT) {
-      throw BUSY;
+      throw new RefusalException(BUSY);
     }
     runningInAll++;
     running.merge(tenant, 1, Integer::sum);

@@ -1,4 +1,4 @@
-package io.pika.node.server.connection;
+package io.pika.node.server.socket;
 
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class InputBudget {
   /** What every client may hold although the node is over its limit, so that small commands go on. */
-  static final long SMALL_BYTES = 64 << 10;
+  public static final long SMALL_BYTES = 64 << 10;
   /** The same where thousands do that. */
-  static final int TINY_BYTES = 4 << 10;
+  public static final int TINY_BYTES = 4 << 10;
 
   private final AtomicLong used = new AtomicLong();
   private final long ceiling;
@@ -32,7 +32,7 @@ public final class InputBudget {
    *
    * @param filled how much of it is requests
    */
-  boolean change(long before, long after, long filled) {
+  public boolean change(long before, long after, long filled) {
     long now = used.addAndGet(after - before);
     return after <= before || now <= limit || (now <= ceiling ? filled <= SMALL_BYTES : after <= TINY_BYTES);
   }

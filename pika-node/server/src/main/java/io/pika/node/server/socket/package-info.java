@@ -1,0 +1,5 @@
+/** What client sockets need below the Redis protocol: the PROXY header, read buffers and their memory budget. */
+@NullMarked
+package io.pika.node.server.socket;
+
+import org.jspecify.annotations.NullMarked;
