@@ -24,7 +24,7 @@ class StoreArchitectureTest {
       Set.of(".format", ".engine"),
       Set.of(".memory", ".collection", ".rocksdb", ".remote"), Set.of(".memtable"), Set.of(".cache"),
       Set.of(".slot"),
-      Set.of(".compaction", ".undo"), Set.of(".flush"), Set.of(""), Set.of(".transfer"));
+      Set.of(".compaction", ".undo", ".watch"), Set.of(".flush"), Set.of(""), Set.of(".transfer"));
 
   /** Their public members are the API, except those whose signature names an internal type. */
   private static final Set<String> API_PACKAGES = Set.of(".api", ".collection", ".transaction", "",

@@ -1,7 +1,9 @@
-package io.pika.node.store.slot;
+package io.pika.node.store.watch;
 
 import io.pika.node.store.api.WatchStamp;
 import io.pika.node.store.format.Layout;
+import io.pika.node.store.slot.SlotState;
+import io.pika.node.store.slot.WatchLog;
 import org.jspecify.annotations.Nullable;
 
 /**

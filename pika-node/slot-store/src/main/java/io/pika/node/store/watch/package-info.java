@@ -1,0 +1,5 @@
+/** Decides whether a watched key has changed. */
+@NullMarked
+package io.pika.node.store.watch;
+
+import org.jspecify.annotations.NullMarked;
