@@ -78,23 +78,23 @@ final class TenantToolsIT {
 
   @Test
   void theCliRestoresInPlaceAndSetsEvictionAndSharing() {
-    pika("tenant create gamma --databases separate --password " + PASSWORD);
-    pika("tenant set gamma --databases shared");
-    assertThat(pika("tenant show gamma")).containsPattern("databases +shared");
-    assertThat(pika("tenant login-token gamma --password " + PASSWORD)).startsWith("pikat_");
-    pika("table create gamma/shop --serverless");
-    pika("shell gamma/shop SET greeting hello");
-    pika("table branch gamma/shop copy --ttl 1h");
-    pika("shell gamma/shop FLUSHDB");
+    pika("tenant create epsilon --databases separate --password " + PASSWORD);
+    pika("tenant set epsilon --databases shared");
+    assertThat(pika("tenant show epsilon")).containsPattern("databases +shared");
+    assertThat(pika("tenant login-token epsilon --password " + PASSWORD)).startsWith("pikat_");
+    pika("table create epsilon/shop --serverless");
+    pika("shell epsilon/shop SET greeting hello");
+    pika("table branch epsilon/shop copy --ttl 1h");
+    pika("shell epsilon/shop FLUSHDB");
 
-    assertThat(pika("table restore gamma/shop --from copy --keep-as flushed --ttl 1d"))
-        .contains("--from gamma/flushed");
-    assertThat(pika("shell gamma/shop GET greeting")).isEqualTo("hello");
-    assertThat(pika("table show gamma/flushed")).contains("replaced state of gamma/shop", "expires");
-    pika("table reset gamma/copy");
-    pika("table set gamma/copy --eviction allkeys-lru --ttl never");
-    assertThat(pika("table show gamma/copy")).contains("allkeys-lru").doesNotContain("expires");
-    pika("tenant delete gamma --force --yes");
+    assertThat(pika("table restore epsilon/shop --from copy --keep-as flushed --ttl 1d"))
+        .contains("--from epsilon/flushed");
+    assertThat(pika("shell epsilon/shop GET greeting")).isEqualTo("hello");
+    assertThat(pika("table show epsilon/flushed")).contains("replaced state of epsilon/shop", "expires");
+    pika("table reset epsilon/copy");
+    pika("table set epsilon/copy --eviction allkeys-lru --ttl never");
+    assertThat(pika("table show epsilon/copy")).contains("allkeys-lru").doesNotContain("expires");
+    pika("tenant delete epsilon --force --yes");
   }
 
   @Test
