@@ -10,6 +10,7 @@ import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalIoHandler;
 import io.netty.channel.local.LocalServerChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.pika.core.net.NewAddresses;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class RpcTransport {
   public NettyChannelBuilder channel(String host, int port) {
     return loops == null
         ? NettyChannelBuilder.forAddress(host, port)
+            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) NewAddresses.CONNECT_TIMEOUT.toMillis())
         : NettyChannelBuilder.forAddress(inProcessAddress(port)).overrideAuthority("localhost")
             .eventLoopGroup(loops)
             .channelType(LocalChannel.class, LocalAddress.class).withOption(ChannelOption.SO_KEEPALIVE, null);

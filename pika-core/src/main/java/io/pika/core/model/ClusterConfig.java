@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param objectStoreId names the marker that identifies the cluster's object store; empty until one is written
  */
 public record ClusterConfig(int featureLevel, List<WalGroup> walGroups, long keyEpoch, Regions regions,
-    String objectStoreId) {
+    String objectStoreId, RegionRole role) {
   public static final ClusterConfig CLASSIC = new ClusterConfig(FeatureLevel.CLASSIC, List.of());
 
   public ClusterConfig {
@@ -30,24 +30,33 @@ public record ClusterConfig(int featureLevel, List<WalGroup> walGroups, long key
     this(featureLevel, walGroups, keyEpoch, regions, "");
   }
 
+  public ClusterConfig(int featureLevel, List<WalGroup> walGroups, long keyEpoch, Regions regions,
+      String objectStoreId) {
+    this(featureLevel, walGroups, keyEpoch, regions, objectStoreId, RegionRole.NONE);
+  }
+
+  public ClusterConfig with(RegionRole changed) {
+    return new ClusterConfig(featureLevel, walGroups, keyEpoch, regions, objectStoreId, changed);
+  }
+
   public ClusterConfig withFeatureLevel(int level) {
-    return new ClusterConfig(level, walGroups, keyEpoch, regions, objectStoreId);
+    return new ClusterConfig(level, walGroups, keyEpoch, regions, objectStoreId, role);
   }
 
   public ClusterConfig withWalGroups(List<WalGroup> groups) {
-    return new ClusterConfig(featureLevel, groups, keyEpoch, regions, objectStoreId);
+    return new ClusterConfig(featureLevel, groups, keyEpoch, regions, objectStoreId, role);
   }
 
   public ClusterConfig withObjectStore(String id) {
-    return new ClusterConfig(featureLevel, walGroups, keyEpoch, regions, id);
+    return new ClusterConfig(featureLevel, walGroups, keyEpoch, regions, id, role);
   }
 
   public ClusterConfig with(Regions changed) {
-    return new ClusterConfig(featureLevel, walGroups, keyEpoch, changed, objectStoreId);
+    return new ClusterConfig(featureLevel, walGroups, keyEpoch, changed, objectStoreId, role);
   }
 
   public ClusterConfig withNextKeyEpoch() {
-    return new ClusterConfig(featureLevel, walGroups, keyEpoch + 1, regions, objectStoreId);
+    return new ClusterConfig(featureLevel, walGroups, keyEpoch + 1, regions, objectStoreId, role);
   }
 
   public Optional<WalGroup> walGroup(int id) {

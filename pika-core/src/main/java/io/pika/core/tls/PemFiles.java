@@ -101,7 +101,7 @@ public final class PemFiles {
     }
   }
 
-  static X509ExtendedTrustManager trust(Path certificates) throws IOException {
+  public static X509ExtendedTrustManager trust(Path certificates) throws IOException {
     try {
       KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
       trusted.load(null, null);

@@ -6,6 +6,7 @@ import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.ComputeLayout;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.RegionRole;
 import io.pika.core.model.Regions;
 import io.pika.core.model.Scaling;
 import io.pika.core.model.Serverless;
@@ -47,6 +48,10 @@ public final class ServerlessCodec {
     ClusterConfigEntry.Builder entry = ClusterConfigEntry.newBuilder().setFeatureLevel(config.featureLevel())
         .setKeyEpoch(config.keyEpoch()).setRegions(encode(config.regions()))
         .setObjectStoreId(config.objectStoreId());
+    if (!config.role().equals(RegionRole.NONE)) {
+      entry.setRegionRole(config.role().kind().word()).setRegionSource(config.role().source())
+          .setRegionRoleSinceMs(config.role().sinceMs());
+    }
     config.walGroups().forEach(group -> entry.addWalGroupsBuilder().setId(group.id())
         .addAllFounders(group.founders()).addAllMembers(group.members())
         .setRecovery(group.recovery().number())
@@ -59,7 +64,9 @@ public final class ServerlessCodec {
         .map(group -> new WalGroup(group.getId(), group.getFoundersList(), group.getMembersList(),
             new WalGroup.Recovery(group.getRecovery(), group.getSurvivor(), group.getFirstNewTable())))
         .toList(),
-        entry.getKeyEpoch(), decode(entry.getRegions()), entry.getObjectStoreId());
+        entry.getKeyEpoch(), decode(entry.getRegions()), entry.getObjectStoreId(),
+        new RegionRole(RegionRole.Kind.of(entry.getRegionRole()), entry.getRegionSource(),
+            entry.getRegionRoleSinceMs()));
   }
 
   private static RegionsEntry encode(Regions regions) {

@@ -16,12 +16,18 @@ public record TestCertificate(String certificate, String key) {
 
   /** @param name of whom it is, to tell one from another */
   public static TestCertificate of(String name, Path directory) throws IOException, InterruptedException {
+    return of(name, directory, "ip:127.0.0.1,dns:localhost");
+  }
+
+  /** Takes the subject alternative names in keytool's form. */
+  public static TestCertificate of(String name, Path directory, String names)
+      throws IOException, InterruptedException {
     Path store = directory.resolve(name + ".p12");
     Process keytool = new ProcessBuilder(
         Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
         "-J-XX:TieredStopAtLevel=1", "-genkeypair", "-alias", "it", "-keyalg", "EC", "-groupname",
         "secp256r1", "-dname", "CN=" + name,
-        "-ext", "san=ip:127.0.0.1,dns:localhost", "-validity", "30", "-storetype", "PKCS12", "-keystore",
+        "-ext", "san=" + names, "-validity", "30", "-storetype", "PKCS12", "-keystore",
         store.toString(), "-storepass", PASSWORD).redirectErrorStream(true).start();
     String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (!keytool.waitFor(1, TimeUnit.MINUTES) || keytool.exitValue() != 0) {
