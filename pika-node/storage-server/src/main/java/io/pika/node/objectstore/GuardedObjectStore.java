@@ -138,6 +138,19 @@ public final class GuardedObjectStore implements ObjectStore {
     });
   }
 
+  @Override
+  public void deleteAll(List<String> keys) throws ObjectStoreException {
+    send(Check.AFTER, target -> {
+      target.deleteAll(keys);
+      return keys;
+    });
+  }
+
+  @Override
+  public String warning() throws ObjectStoreException {
+    return store.warning();
+  }
+
   /** An upload, a collection and a drop each count only after a later listing, so one check there covers these objects. */
   private static Check checkAfterChangeOf(String key) {
     boolean ofTable = key.contains("/tables/");

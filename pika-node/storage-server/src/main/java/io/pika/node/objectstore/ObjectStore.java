@@ -43,6 +43,18 @@ public interface ObjectStore extends AutoCloseable {
   /** Succeeds also if there is no such object. */
   void delete(String key) throws ObjectStoreException;
 
+  /** Deletes in any order. After a failure, any of the objects may be gone. */
+  default void deleteAll(List<String> keys) throws ObjectStoreException {
+    for (String key : keys) {
+      delete(key);
+    }
+  }
+
+  /** Why the store keeps deleted objects for good, as far as its earlier replies show; empty if it does not. May make a request. */
+  default String warning() throws ObjectStoreException {
+    return "";
+  }
+
   @Override
   void close();
 }

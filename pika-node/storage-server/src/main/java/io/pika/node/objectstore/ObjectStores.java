@@ -18,8 +18,14 @@ public final class ObjectStores {
    * @throws IllegalArgumentException a setting is malformed
    */
   public static ObjectStore open(String location, String s3Endpoint, String s3Region) {
+    return open(location, s3Endpoint, s3Region, Path.of(""));
+  }
+
+  /** Like {@link #open(String, String, String)}, and trusts only the certificates in a PEM file, unless its path is empty. */
+  public static ObjectStore open(String location, String s3Endpoint, String s3Region, Path s3CaFile) {
     if (location.isBlank() || URL.matcher(location).lookingAt()) {
-      return S3ObjectStore.open(S3Location.parse(location, s3Endpoint, s3Region));
+      return new S3ObjectStore(S3Location.parse(location, s3Endpoint, s3Region), S3Clients.credentials(),
+          S3Clients.trust(s3CaFile));
     }
     if (!s3Endpoint.isEmpty()) {
       throw new IllegalArgumentException(

@@ -1,6 +1,7 @@
 package io.pika.node.objectstore;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.pika.core.time.TimeoutClock;
 import io.pika.node.storage.ObjectStoreException;
 import io.pika.node.storage.ObjectStoreException.Kind;
 import java.io.UncheckedIOException;
@@ -9,49 +10,58 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Gatherers;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.core.retry.RetryMode;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.apache5.Apache5HttpClient;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
-import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
-import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.ExpirationStatus;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** A bucket of S3 or a compatible server. The only class that uses the AWS SDK, whose client is built at the first request. */
+/** A bucket of S3 or a compatible server. The SDK's client is built at the first request. */
 final class S3ObjectStore implements ObjectStore {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(10);
-  /** Includes the SDK's retries. */
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
   private static final int MIN_UPLOAD_BYTES_PER_SECOND = 256 << 10;
+  /** Leaves time for a second attempt before a compute node turns to another storage server. */
+  private static final long MIN_STALL_MS = 750;
+  private static final int STALL_BYTES_PER_MS = 4 << 10;
+  private static final int MAX_DELETE_KEYS = 1000;
   private static final int PRECONDITION_FAILED = 412;
   private static final int RANGE_NOT_SATISFIABLE = 416;
 
   private final S3Location location;
   private final AwsCredentialsProvider credentials;
+  private final @Nullable TrustManager trust;
+  private final S3Errors errors;
+  /** A moving average of the reads' durations. A lost update does no harm. */
+  private volatile long usualReadMs;
+  private volatile boolean versioned;
+  private volatile boolean expiresVersions;
+  private volatile boolean deletesInBatches = true;
   private @Nullable S3Client client;
   private boolean closed;
 
-  S3ObjectStore(S3Location location, AwsCredentialsProvider credentials) {
-    this.location = location;
-    this.credentials = credentials;
+  private interface Read<T> {
+    T send(S3Client client, AwsRequestOverrideConfiguration timeout);
   }
 
-  static ObjectStore open(S3Location location) {
-    return new S3ObjectStore(location, DefaultCredentialsProvider.builder().build());
+  /** Without a trust manager, it uses Java's trust store. */
+  S3ObjectStore(S3Location location, AwsCredentialsProvider credentials, @Nullable TrustManager trust) {
+    this.location = location;
+    this.credentials = credentials;
+    this.trust = trust;
+    this.errors = new S3Errors(location);
   }
 
   @Override
@@ -61,35 +71,37 @@ final class S3ObjectStore implements ObjectStore {
 
   @Override
   public boolean putIfAbsent(String key, ByteBuffer content) throws ObjectStoreException {
-    Duration timeout = CALL_TIMEOUT.plusSeconds(content.remaining() / MIN_UPLOAD_BYTES_PER_SECOND);
-    // MinIO drops the connection after a 412 without announcing it, which would fail a later request.
+    Duration timeout = S3Clients.CALL_TIMEOUT.plusSeconds(content.remaining() / MIN_UPLOAD_BYTES_PER_SECOND);
     PutObjectRequest request = PutObjectRequest.builder().bucket(location.bucket()).key(absolute(key))
         .ifNoneMatch("*")
         .contentMD5(md5(content))
-        .overrideConfiguration(call -> call.apiCallTimeout(timeout).putHeader("Connection", "close")).build();
+        .overrideConfiguration(call -> call.apiCallTimeout(timeout)).build();
     try {
-      client().putObject(request, RequestBody.fromContentProvider(
+      PutObjectResponse reply = client().putObject(request, RequestBody.fromContentProvider(
           () -> UnsafeByteOperations.unsafeWrap(content.duplicate()).newInput(), content.remaining(),
           "application/octet-stream"));
+      versioned = reply.versionId() != null && !reply.versionId().equals("null");
       return true;
     } catch (SdkException | UncheckedIOException e) {
       if (e instanceof S3Exception reply && reply.statusCode() == PRECONDITION_FAILED) {
         return false;
       }
-      throw failure("PUT", key, e);
+      throw errors.of("PUT", key, e);
     }
   }
 
   @Override
   public byte[] get(String key, long offset, int length) throws ObjectStoreException {
     try {
-      return client().getObjectAsBytes(request -> request.bucket(location.bucket()).key(absolute(key))
-          .range("bytes=" + offset + "-" + (offset + length - 1))).asByteArrayUnsafe();
+      return read(length,
+          (s3, timeout) -> s3.getObjectAsBytes(request -> request.bucket(location.bucket()).key(absolute(key))
+              .range("bytes=" + offset + "-" + (offset + length - 1)).overrideConfiguration(timeout))
+              .asByteArrayUnsafe());
     } catch (SdkException | UncheckedIOException e) {
       if (e instanceof S3Exception reply && reply.statusCode() == RANGE_NOT_SATISFIABLE) {
         return new byte[0];
       }
-      throw failure("GET", key, e);
+      throw errors.of("GET", key, e);
     }
   }
 
@@ -102,7 +114,7 @@ final class S3ObjectStore implements ObjectStore {
           .map(object -> object.key().substring(location.prefix().length())).filter(ObjectKeys::isValid)
           .sorted().toList();
     } catch (SdkException | UncheckedIOException e) {
-      throw failure("LIST", prefix, e);
+      throw errors.of("LIST", prefix, e);
     }
   }
 
@@ -110,14 +122,15 @@ final class S3ObjectStore implements ObjectStore {
   public List<String> list(String prefix, String after, int limit) throws ObjectStoreException {
     String absolute = location.prefix() + ObjectKeys.checkPrefix(prefix);
     try {
-      return client()
+      return read(0, (s3, timeout) -> s3
           .listObjectsV2Paginator(request -> request.bucket(location.bucket()).prefix(absolute).maxKeys(limit)
+              .overrideConfiguration(timeout)
               .startAfter(after.isEmpty() ? null : location.prefix() + after))
           .stream().flatMap(page -> page.contents().stream())
           .map(object -> object.key().substring(location.prefix().length())).filter(ObjectKeys::isValid)
-          .limit(limit).toList();
+          .limit(limit).toList());
     } catch (SdkException | UncheckedIOException e) {
-      throw failure("LIST", prefix, e);
+      throw errors.of("LIST", prefix, e);
     }
   }
 
@@ -132,7 +145,7 @@ final class S3ObjectStore implements ObjectStore {
           .filter(directory -> ObjectKeys.isValid(directory.substring(0, directory.length() - 1))).sorted()
           .toList();
     } catch (SdkException | UncheckedIOException e) {
-      throw failure("LIST", prefix, e);
+      throw errors.of("LIST", prefix, e);
     }
   }
 
@@ -141,11 +154,97 @@ final class S3ObjectStore implements ObjectStore {
     try {
       client().deleteObject(request -> request.bucket(location.bucket()).key(absolute(key)));
     } catch (SdkException | UncheckedIOException e) {
-      ObjectStoreException failure = failure("DELETE", key, e);
+      ObjectStoreException failure = errors.of("DELETE", key, e);
       if (failure.kind() != Kind.NOT_FOUND) {
         throw failure;
       }
     }
+  }
+
+  /** A server that refuses a batch gets single requests, which also give the exact error for a key. */
+  @Override
+  public void deleteAll(List<String> keys) throws ObjectStoreException {
+    for (List<String> batch : keys.stream().gather(Gatherers.windowFixed(MAX_DELETE_KEYS)).toList()) {
+      if (batch.size() == 1 || !deletesInBatches || !deleteBatch(batch)) {
+        ObjectStore.super.deleteAll(batch);
+      }
+    }
+  }
+
+  private boolean deleteBatch(List<String> keys) throws ObjectStoreException {
+    List<ObjectIdentifier> objects = keys.stream()
+        .map(key -> ObjectIdentifier.builder().key(absolute(key)).build()).toList();
+    try {
+      return client()
+          .deleteObjects(
+              request -> request.bucket(location.bucket()).delete(all -> all.objects(objects).quiet(true)))
+          .errors().isEmpty();
+    } catch (SdkException | UncheckedIOException e) {
+      if (e instanceof S3Exception reply && Set.of(400, 405, 501).contains(reply.statusCode())) {
+        deletesInBatches = reply.statusCode() == 400;
+        return false;
+      }
+      throw errors.of("DELETE", keys.getFirst(), e);
+    }
+  }
+
+  @Override
+  public String warning() throws ObjectStoreException {
+    if (!versioned || expiresVersions) {
+      return "";
+    }
+    String start = "bucket '" + location.bucket() + "' is versioned";
+    try {
+      expiresVersions = expireVersions(
+          client().getBucketLifecycleConfiguration(request -> request.bucket(location.bucket())).rules());
+    } catch (SdkException | UncheckedIOException e) {
+      int status = e instanceof S3Exception reply ? reply.statusCode() : 0;
+      if (status == 403) {
+        return start + ", and its lifecycle rules cannot be checked without s3:GetLifecycleConfiguration";
+      }
+      if (status != 404) {
+        throw errors.of("GET", "?lifecycle", e);
+      }
+    }
+    return expiresVersions
+        ? ""
+        : start
+            + ", and no lifecycle rule removes its old versions and delete markers, which cost money and slow listings";
+  }
+
+  @SuppressWarnings("deprecation") // Older rules have their prefix outside the filter.
+  private boolean expireVersions(List<LifecycleRule> all) {
+    List<LifecycleRule> rules = all.stream().filter(rule -> {
+      String prefix = rule.filter() == null ? rule.prefix() : rule.filter().prefix();
+      return rule.status() == ExpirationStatus.ENABLED
+          && location.prefix().startsWith(Objects.toString(prefix, ""))
+          && (rule.filter() == null || (rule.filter().and() == null && rule.filter().tag() == null));
+    }).toList();
+    return rules.stream().anyMatch(rule -> rule.noncurrentVersionExpiration() != null) && rules.stream()
+        .anyMatch(rule -> rule.expiration() != null
+            && Boolean.TRUE.equals(rule.expiration().expiredObjectDeleteMarker()));
+  }
+
+  /** Gives up a first attempt that takes far longer than usual, and repeats it on another connection with the full timeout. */
+  private <T> T read(int bytes, Read<T> read) throws ObjectStoreException {
+    S3Client s3 = client();
+    long startedNanos = System.nanoTime();
+    Duration stall = TimeoutClock.system()
+        .extend(Duration.ofMillis(Math.max(MIN_STALL_MS, 4 * usualReadMs) + bytes / STALL_BYTES_PER_MS));
+    T result;
+    try {
+      result = read.send(s3, timeout(Collections.min(List.of(stall, S3Clients.CALL_TIMEOUT))));
+    } catch (ApiCallTimeoutException stalled) {
+      startedNanos = System.nanoTime();
+      result = read.send(s3, timeout(S3Clients.CALL_TIMEOUT));
+    }
+    long usual = usualReadMs;
+    usualReadMs = usual + (Duration.ofNanos(System.nanoTime() - startedNanos).toMillis() - usual) / 8;
+    return result;
+  }
+
+  private static AwsRequestOverrideConfiguration timeout(Duration timeout) {
+    return AwsRequestOverrideConfiguration.builder().apiCallTimeout(timeout).build();
   }
 
   private String absolute(String key) {
@@ -168,70 +267,9 @@ final class S3ObjectStore implements ObjectStore {
       throw new ObjectStoreException(Kind.UNAVAILABLE, "object store " + location() + " is closed");
     }
     if (client == null) {
-      S3ClientBuilder builder = S3Client.builder().region(region()).credentialsProvider(credentials)
-          .httpClientBuilder(
-              Apache5HttpClient.builder().connectionTimeout(CONNECT_TIMEOUT).socketTimeout(SOCKET_TIMEOUT))
-          .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-          .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-          .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
-          .overrideConfiguration(
-              calls -> calls.apiCallTimeout(CALL_TIMEOUT).retryStrategy(RetryMode.STANDARD));
-      if (location.endpoint() != null) {
-        builder.endpointOverride(location.endpoint()).forcePathStyle(true);
-      }
-      client = builder.build();
+      client = S3Clients.open(location, credentials, trust);
     }
     return client;
-  }
-
-  private Region region() {
-    return location.region().isEmpty()
-        ? new AwsRegionProviderChain(new SystemSettingsRegionProvider(), new AwsProfileRegionProvider(),
-            () -> Region.US_EAST_1).getRegion()
-        : Region.of(location.region());
-  }
-
-  private ObjectStoreException failure(String method, String key, RuntimeException e) {
-    String request = method + " " + key;
-    if (!(e instanceof S3Exception reply)) {
-      String message = String.valueOf(e.getMessage()).replaceFirst(" \\(SDK Attempt Count: \\d+\\)", "");
-      // The SDK has no exception type for this, and its message fills a screen.
-      return message.startsWith("Unable to load credentials")
-          ? ObjectStoreException.failed(Kind.MISCONFIGURED, location(),
-              "no AWS credentials found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use a profile or an instance role",
-              request)
-          : ObjectStoreException.failed(Kind.UNAVAILABLE, location(), message, request);
-    }
-    String code = reply.awsErrorDetails() == null
-        ? ""
-        : Objects.toString(reply.awsErrorDetails().errorCode(), "");
-    if (code.equals("NoSuchKey")) {
-      return ObjectStoreException.notFound(location(), key);
-    }
-    int status = reply.statusCode();
-    boolean temporary = (status >= 500 && status != 501) || status == 408 || status == 409
-        || reply.isThrottlingException()
-        || Set
-            .of("RequestTimeout", "BadDigest", "IncompleteBody", "XMinioAdminBucketQuotaExceeded",
-                "QuotaExceeded")
-            .contains(code);
-    return ObjectStoreException.failed(temporary ? Kind.UNAVAILABLE : Kind.MISCONFIGURED, location(),
-        explain(reply, code),
-        (request + ": HTTP " + status + " " + code).strip());
-  }
-
-  private String explain(S3Exception reply, String code) {
-    return switch (code) {
-      case "NoSuchBucket" -> "bucket '" + location.bucket() + "' does not exist";
-      case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
-        "the credentials were rejected";
-      case "XMinioStorageFull", "XMinioAdminBucketQuotaExceeded", "QuotaExceeded" ->
-        "it is full; drop a table, shorten a retention or delete a backup";
-      case "AccessDenied" -> "access denied; check the credentials and the bucket policy";
-      case "PermanentRedirect", "AuthorizationHeaderMalformed" ->
-        "the bucket is in another region; set s3-region";
-      default -> reply.isThrottlingException() ? "requests are being throttled" : "the request failed";
-    };
   }
 
   @Override

@@ -19,8 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
 
 @EnabledIf(value = "minioIsInstalled", disabledReason = "minio is not installed")
 class S3ObjectStoreTest extends ObjectStoreContract {
@@ -49,7 +52,7 @@ class S3ObjectStoreTest extends ObjectStoreContract {
 
   private static ObjectStore open(String location, String endpoint, String secret) {
     return new S3ObjectStore(S3Location.parse(location, endpoint, MinioServer.REGION),
-        () -> AwsBasicCredentials.create(MinioServer.ACCESS_KEY, secret));
+        () -> AwsBasicCredentials.create(MinioServer.ACCESS_KEY, secret), null);
   }
 
   @Test
@@ -65,7 +68,7 @@ class S3ObjectStoreTest extends ObjectStoreContract {
     assertFails(new S3ObjectStore(S3Location.parse("s3://pika", minio.endpoint(), ""),
         AwsCredentialsProviderChain.of(() -> {
           throw SdkClientException.create("not set");
-        })), Kind.MISCONFIGURED, "no AWS credentials found");
+        }), null), Kind.MISCONFIGURED, "no AWS credentials found");
   }
 
   @Test
@@ -97,6 +100,53 @@ class S3ObjectStoreTest extends ObjectStoreContract {
           .hasFieldOrPropertyWithValue("kind", Kind.UNAVAILABLE);
     } finally {
       server.stop(0);
+    }
+  }
+
+  @Test
+  void aBatchDeletesItsObjectsAndIgnoresMissingOnes() throws Exception {
+    try (ObjectStore store = openEmpty()) {
+      for (String key : List.of("a/1", "a/2 <&>", "a/3")) {
+        store.putIfAbsent(key, text("x"));
+      }
+      store.deleteAll(List.of("a/1", "a/2 <&>", "a/missing"));
+      assertThat(store.list("a/")).containsExactly("a/3");
+    }
+  }
+
+  @Test
+  void conflictsDoNotFailLaterRequests() throws Exception {
+    try (ObjectStore store = openEmpty()) {
+      for (int i = 0; i < 20; i++) {
+        assertThat(store.putIfAbsent("a", text("x".repeat(i * 20_000 + 1)))).isEqualTo(i == 0);
+      }
+      assertThat(store.get("a", 0, 2)).hasSize(1);
+    }
+  }
+
+  @Test
+  void aVersionedBucketWarnsUntilARuleRemovesWhatIsDeleted() throws Exception {
+    S3Location location = S3Location.parse("s3://versioned/pika", minio.endpoint(), MinioServer.REGION);
+    AwsCredentialsProvider keys = () -> AwsBasicCredentials.create(MinioServer.ACCESS_KEY,
+        MinioServer.SECRET_KEY);
+    try (S3Client admin = S3Clients.open(location, keys, null);
+        ObjectStore store = new S3ObjectStore(location, keys, null)) {
+      admin.createBucket(request -> request.bucket("versioned"));
+      store.putIfAbsent("a", text("x"));
+      assertThat(store.warning()).isEmpty();
+
+      admin.putBucketVersioning(request -> request.bucket("versioned")
+          .versioningConfiguration(versioning -> versioning.status("Enabled")));
+      store.putIfAbsent("b", text("x"));
+      assertThat(store.warning()).contains("no lifecycle rule");
+
+      LifecycleRule rule = LifecycleRule.builder().id("pika").status("Enabled")
+          .filter(filter -> filter.prefix("pika/"))
+          .noncurrentVersionExpiration(versions -> versions.noncurrentDays(1))
+          .expiration(markers -> markers.expiredObjectDeleteMarker(true)).build();
+      admin.putBucketLifecycleConfiguration(
+          request -> request.bucket("versioned").lifecycleConfiguration(rules -> rules.rules(rule)));
+      assertThat(store.warning()).isEmpty();
     }
   }
 

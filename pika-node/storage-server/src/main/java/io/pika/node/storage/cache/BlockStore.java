@@ -331,6 +331,26 @@ public final class BlockStore {
     }
   }
 
+  /** Deletes in any order, with few requests. */
+  public void deleteAll(List<String> keys) throws StorageException {
+    if (!keys.isEmpty()) {
+      keys.forEach(cache::evict);
+      send(usage.deletes, () -> {
+        objects.deleteAll(keys);
+        return keys;
+      });
+    }
+  }
+
+  /** Starts reading a block on another thread, unless it is cached. The caller closes the result. */
+  public BlockFetch fetch(Block type, BlockRef block, long rawBytes) {
+    BlockFetch fetch = new BlockFetch(this, type, block, rawBytes);
+    if (!cache.contains(block.getObject(), block.getOffset())) {
+      shared.prefetch().execute(fetch::run);
+    }
+    return fetch;
+  }
+
   private static <T> T send(LongAdder counter, Request<T> request) throws StorageException {
     counter.increment();
     try {

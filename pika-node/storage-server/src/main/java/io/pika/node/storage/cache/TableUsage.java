@@ -1,5 +1,6 @@
 package io.pika.node.storage.cache;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** One table's use of this server's caches and of the object store. All but {@link #hotBytes} are cumulative. Thread-safe. */
@@ -13,6 +14,20 @@ public final class TableUsage {
   final LongAdder deletes = new LongAdder();
   final LongAdder uploadedBytes = new LongAdder();
   final LongAdder downloadedBytes = new LongAdder();
+  private final AtomicLong meteredWrites = new AtomicLong();
+  private final AtomicLong meteredReads = new AtomicLong();
+
+  /** PUT and LIST requests since the previous call. */
+  public long takeWrites() {
+    long total = puts() + lists();
+    return total - meteredWrites.getAndSet(total);
+  }
+
+  /** GET requests since the previous call. */
+  public long takeReads() {
+    long total = gets();
+    return total - meteredReads.getAndSet(total);
+  }
 
   /** Bytes in the disk cache, including deltas and superseded packs. */
   public long hotBytes() {

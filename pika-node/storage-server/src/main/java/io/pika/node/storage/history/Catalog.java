@@ -25,6 +25,10 @@ public final class Catalog {
   /** Leaves room in the reply for one more descriptor of the largest size. */
   private static final int PAGE_BYTES = 1 << 20;
 
+  private interface Cut {
+    Manifest of(Manifest head) throws StorageException;
+  }
+
   private final BlockStore blocks;
   private final References references;
 
@@ -44,7 +48,7 @@ public final class Catalog {
     for (String tenant : tenants(after)) {
       for (String prefix : blocks.listDirectories(tenant + TABLES)) {
         if (prefix.compareTo(after) > 0 && isTablePrefix(prefix)) {
-          describe(prefix).ifPresent(page::addTables);
+          describe(prefix, head -> head).ifPresent(page::addTables);
           if (++examined == PAGE_TABLES || page.build().getSerializedSize() >= PAGE_BYTES) {
             return page.setNext(prefix).build();
           }
@@ -70,7 +74,14 @@ public final class Catalog {
     return directory.compareTo(after) > 0 || after.startsWith(directory);
   }
 
-  private Optional<BucketTable> describe(String prefix) throws StorageException {
+  /** One table of a replicated bucket, as far as its objects have arrived. */
+  public ListTablesReply arrived(String prefix) throws StorageException {
+    return ListTablesReply.newBuilder()
+        .addAllTables(describe(prefix, head -> ManifestContents.arrived(blocks, head)).stream().toList())
+        .build();
+  }
+
+  private Optional<BucketTable> describe(String prefix, Cut cut) throws StorageException {
     if (new Manifests(blocks, prefix).isDropped()) {
       return Optional.empty();
     }
@@ -85,7 +96,7 @@ public final class Catalog {
       if (head.isEmpty()) {
         return Optional.empty();
       }
-      table.setState(ManifestContents.summarize(head.get()));
+      table.setState(ManifestContents.summarize(cut.of(head.get())));
       if (!table.hasTableDescriptor()) {
         table.setError("the descriptor of table '" + head.get().getTableName() + "' is missing from " + prefix
             + Descriptors.DIRECTORY);

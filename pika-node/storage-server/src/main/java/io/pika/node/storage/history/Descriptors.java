@@ -43,4 +43,12 @@ public final class Descriptors {
   private List<String> keys() throws StorageException {
     return new Listing(blocks, directory).toList().stream().filter(key -> key.endsWith(SUFFIX)).toList();
   }
+
+  /** 0 if there is none. */
+  public long newestVersion() throws StorageException {
+    List<String> keys = keys();
+    return keys.isEmpty()
+        ? 0
+        : Long.parseLong(keys.getLast().substring(directory.length()).replace(SUFFIX, ""));
+  }
 }

@@ -4,6 +4,7 @@ import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.format.ObjectName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,7 +22,7 @@ public final class GarbageCollector {
   static final String TOMBSTONE_DIRECTORY = "dropped/";
   private static final Logger LOG = LoggerFactory.getLogger(GarbageCollector.class);
   /** Small, because the table's uploads wait meanwhile. */
-  private static final int MAX_DELETES_PER_COLLECT = 32;
+  private static final int MAX_DELETES_PER_COLLECT = 64;
   private static final int MAX_DELETES_PER_DROP = 128;
 
   private final BlockStore blocks;
@@ -98,16 +99,21 @@ public final class GarbageCollector {
 
   private boolean deleteData(String prefix, long belowNumber, Predicate<String> isReachable)
       throws StorageException {
-    for (Listing keys = new Listing(blocks, prefix + ObjectName.DATA); keys.hasNext();) {
+    List<String> garbage = new ArrayList<>();
+    for (Listing keys = new Listing(blocks, prefix + ObjectName.DATA); garbage.size() <= deletesLeft
+        && keys.hasNext();) {
       ObjectName name = ObjectName.parse(prefix, keys.next()).orElse(null);
       if (name != null && name.number() >= belowNumber) {
         break;
       }
-      if (name != null && !isReachable.test(name.key()) && !delete(name.key())) {
-        return false;
+      if (name != null && !isReachable.test(name.key())) {
+        garbage.add(name.key());
       }
     }
-    return true;
+    int count = Math.min(garbage.size(), deletesLeft);
+    deletesLeft -= count;
+    blocks.deleteAll(garbage.subList(0, count));
+    return count == garbage.size();
   }
 
   private boolean releaseLinks(String holder, Set<String> ownersInUse) throws StorageException {

@@ -1,6 +1,7 @@
 package io.pika.node.storage.history;
 
 import io.pika.core.rpc.HistoryProto.StoredState;
+import io.pika.core.rpc.StorageProto.Image;
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.core.rpc.StorageProto.SlotCheckpoint;
 import io.pika.node.storage.StorageException;
@@ -8,6 +9,7 @@ import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.format.ObjectName;
 import io.pika.node.storage.image.Images;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /** What a manifest holds: its objects and its totals. */
@@ -38,6 +40,34 @@ public final class ManifestContents {
     }
   }
 
+  /**
+   * For a replicated bucket, where a manifest can precede its objects: the manifest up to its first missing delta. Its slot checkpoints are
+   * still those of the whole. Fails if a pack is missing.
+   */
+  public static Manifest arrived(BlockStore blocks, Manifest manifest) throws StorageException {
+    NavigableSet<String> missing = objects(blocks, manifest);
+    for (String owner : missing.stream().map(ObjectName::prefixOf).distinct().toList()) {
+      String first = missing.tailSet(owner, true).getFirst();
+      String last = missing.headSet(owner + Character.MAX_VALUE, true).getLast();
+      Listing keys = new Listing(blocks, owner + ObjectName.DATA, first.substring(0, first.length() - 1));
+      for (String key = ""; key.compareTo(last) < 0 && keys.hasNext();) {
+        key = keys.next();
+        missing.remove(key);
+      }
+    }
+    Optional<String> pack = missing.stream().filter(key -> !key.endsWith(".delta")).findFirst();
+    if (pack.isPresent()) {
+      throw StorageException
+          .broken("object " + pack.get() + " is missing from object store " + blocks.location());
+    }
+    Image image = manifest.getImage();
+    Manifest.Builder cut = manifest.toBuilder().clearDeltas().setWalEnd(image.getWalEnd())
+        .setTimeMs(image.getTimeMs());
+    manifest.getDeltasList().stream().takeWhile(delta -> !missing.contains(delta.getBlock().getObject()))
+        .forEach(delta -> cut.addDeltas(delta).setWalEnd(delta.getWalEnd()).setTimeMs(delta.getTimeMs()));
+    return missing.isEmpty() ? manifest : cut.build();
+  }
+
   public static long highestEpoch(Manifest manifest) {
     return manifest.getSlotsList().stream().mapToLong(SlotCheckpoint::getEpoch).max().orElse(0);
   }
@@ -57,7 +87,7 @@ public final class ManifestContents {
     return StoredState.newBuilder().setSlotCount(manifest.getSlotCount())
         .setKeys(manifest.getSlotsList().stream().mapToLong(SlotCheckpoint::getKeys).sum())
         .setBytes(storedBytes(manifest)).setHistoryBytes(historyBytes(manifest))
-        .setTimeMs(manifest.getTimeMs())
+        .setTimeMs(manifest.getTimeMs()).setWalEnd(manifest.getWalEnd())
         .setEpoch(highestEpoch(manifest)).setOriginPrefix(manifest.getOriginPrefix())
         .setOriginTimeMs(manifest.getOriginTimeMs()).build();
   }

@@ -21,6 +21,8 @@ public final class Manifests {
 
   private final BlockStore blocks;
   private final String prefix;
+  /** The newest manifest has at least this number, unless the table was deleted. */
+  private volatile long knownHead;
 
   public Manifests(BlockStore blocks, String prefix) {
     this.blocks = blocks;
@@ -29,21 +31,35 @@ public final class Manifests {
 
   /** The numbers of the head and of predecessors that are not deleted yet. */
   public NavigableSet<Long> numbers() throws StorageException {
+    return numbersFrom(0);
+  }
+
+  /** In a versioned bucket, a listing from the start would pass a delete marker for each earlier manifest. */
+  public NavigableSet<Long> numbersFrom(long lowest) throws StorageException {
     NavigableSet<Long> numbers = new TreeSet<>();
-    for (String key : new Listing(blocks, prefix + ObjectName.MANIFESTS).toList()) {
+    String after = lowest <= 1 ? "" : ObjectName.manifest(prefix, lowest - 1);
+    for (String key : new Listing(blocks, prefix + ObjectName.MANIFESTS, after).toList()) {
       ObjectName.parse(prefix, key).ifPresent(name -> numbers.add(name.number()));
     }
     return numbers;
   }
 
+  public void noteHead(long number) {
+    knownHead = Math.max(knownHead, number);
+  }
+
   public Optional<Manifest> newest() throws StorageException {
     for (int attempt = 0; attempt < HEAD_READ_ATTEMPTS; attempt++) {
-      NavigableSet<Long> numbers = numbers();
+      NavigableSet<Long> numbers = numbersFrom(knownHead);
+      if (numbers.isEmpty() && knownHead > 1) {
+        numbers = numbers();
+      }
       if (numbers.isEmpty()) {
         return Optional.empty();
       }
       Optional<Manifest> head = find(ObjectName.manifest(prefix, numbers.last()), numbers.last());
       if (head.isPresent()) {
+        noteHead(numbers.last());
         return head;
       }
     }

@@ -3,9 +3,12 @@ package io.pika.node.storage.server;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pika.core.rpc.HistoryProto.BranchRequest;
+import io.pika.core.rpc.HistoryProto.Uploaded;
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.storage.StorageException;
+import io.pika.node.storage.history.ManifestContents;
 import io.pika.node.storage.table.StoredTable;
+import io.pika.node.wal.Wal;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -54,6 +57,16 @@ final class BranchSources {
     TableWorker worker = worker(table);
     worker.awaitUpload(worker.committedEnd(), BACKUP_TIMEOUT, () -> tables.pollNow(table));
     return worker.stored().snapshot();
+  }
+
+  /** Starts no upload. */
+  Uploaded.Builder uploaded(int table) throws StorageException {
+    StoredTable stored = worker(table).stored();
+    Wal.Extent extent = stored.extent();
+    Manifest cached = head(table);
+    Manifest head = cached.getWalEnd() < extent.start() ? stored.fetchManifest() : cached;
+    return Uploaded.newBuilder().setState(ManifestContents.summarize(head))
+        .setComplete(head.getWalEnd() >= extent.end());
   }
 
   Manifest head(int table) throws StorageException {

@@ -16,6 +16,8 @@ import io.pika.core.rpc.HistoryProto.ListTablesReply;
 import io.pika.core.rpc.HistoryProto.ListTablesRequest;
 import io.pika.core.rpc.HistoryProto.PutDescriptorReply;
 import io.pika.core.rpc.HistoryProto.PutDescriptorRequest;
+import io.pika.core.rpc.HistoryProto.Uploaded;
+import io.pika.core.rpc.HistoryProto.UploadedRequest;
 import io.pika.core.rpc.HistoryProto.Window;
 import io.pika.core.rpc.HistoryProto.WindowRequest;
 import io.pika.core.rpc.StorageProto.Manifest;
@@ -84,7 +86,9 @@ public final class HistoryService extends TableHistoryGrpc.TableHistoryImplBase 
               .put(request.getTargetDescriptor());
         }
         if (outcome.hasCreated() && request.hasSourcePrefix()) {
-          catalog.markRecovered(request.getSourcePrefix(), prefix(target));
+          // A standby copies the same source again and again, and leaves one marker.
+          catalog.markRecovered(request.getSourcePrefix(),
+              request.hasFollowMinWalEnd() ? options.clusterId() + "/" : prefix(target));
         }
         return outcome;
       } finally {
@@ -105,6 +109,11 @@ public final class HistoryService extends TableHistoryGrpc.TableHistoryImplBase 
     if (request.hasSourcePrefix()) {
       Manifest head = catalog.head(request.getSourcePrefix())
           .orElseThrow(() -> invalid("there is no table under " + request.getSourcePrefix()));
+      if (request.hasFollowMinWalEnd()) {
+        head = seeder(target).arrived(head);
+        require(head.getWalEnd() >= request.getFollowMinWalEnd(),
+            "the newest objects under " + request.getSourcePrefix() + " have not arrived yet");
+      }
       return seed(target, request, request.getSourcePrefix(), head,
           Window.newBuilder().setFromMs(head.getHistoryFromMs())
               .setToMs(Math.max(head.getTimeMs(), head.getOriginTimeMs())).build());
@@ -155,6 +164,19 @@ public final class HistoryService extends TableHistoryGrpc.TableHistoryImplBase 
   }
 
   @Override
+  public void getUploaded(UploadedRequest request, StreamObserver<Uploaded> reply) {
+    answer(reply, () -> {
+      Table table = table(request.getTable());
+      Uploaded.Builder uploaded = sources.uploaded(table.id());
+      if (request.getWithDescriptor()) {
+        uploaded.setDescriptorVersion(
+            new Descriptors(context.blocks().forTable(table.id()), prefix(table)).newestVersion());
+      }
+      return uploaded.build();
+    });
+  }
+
+  @Override
   public void putDescriptor(PutDescriptorRequest request, StreamObserver<PutDescriptorReply> reply) {
     answer(reply, () -> {
       Table table = table(request.getTable());
@@ -170,7 +192,13 @@ public final class HistoryService extends TableHistoryGrpc.TableHistoryImplBase 
 
   @Override
   public void listTables(ListTablesRequest request, StreamObserver<ListTablesReply> reply) {
-    answer(reply, () -> catalog.list(request.getAfter()));
+    answer(reply, () -> {
+      require(request.getOnly().isEmpty() || Catalog.isTablePrefix(request.getOnly()),
+          "that is not a table prefix");
+      return request.getOnly().isEmpty()
+          ? catalog.list(request.getAfter())
+          : catalog.arrived(request.getOnly());
+    });
   }
 
   @Override

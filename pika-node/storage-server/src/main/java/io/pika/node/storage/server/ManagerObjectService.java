@@ -49,7 +49,8 @@ final class ManagerObjectService extends ManagerObjectServiceGrpc.ManagerObjectS
     answer(reply, () -> {
       try {
         return GetObjectReply.newBuilder()
-            .setContent(ByteString.copyFrom(objects.get(root + request.getName(), 0, MAX_OBJECT_BYTES)))
+            .setContent(ByteString
+                .copyFrom(objects.get(rootOf(request.getCluster()) + request.getName(), 0, MAX_OBJECT_BYTES)))
             .build();
       } catch (ObjectStoreException e) {
         if (e.kind() != ObjectStoreException.Kind.NOT_FOUND) {
@@ -64,10 +65,11 @@ final class ManagerObjectService extends ManagerObjectServiceGrpc.ManagerObjectS
   public void list(ListObjectsRequest request, StreamObserver<ListObjectsReply> reply) {
     answer(reply, () -> {
       require(request.getLimit() > 0 && request.getLimit() <= MAX_PAGE, "the limit must be 1 to " + MAX_PAGE);
-      String after = request.getAfter().isEmpty() ? "" : root + request.getAfter();
+      String listed = rootOf(request.getCluster());
+      String after = request.getAfter().isEmpty() ? "" : listed + request.getAfter();
       ListObjectsReply.Builder page = ListObjectsReply.newBuilder();
-      objects.list(root + request.getPrefix(), after, request.getLimit())
-          .forEach(key -> page.addNames(key.substring(root.length())));
+      objects.list(listed + request.getPrefix(), after, request.getLimit())
+          .forEach(key -> page.addNames(key.substring(listed.length())));
       return page.build();
     });
   }
@@ -78,6 +80,12 @@ final class ManagerObjectService extends ManagerObjectServiceGrpc.ManagerObjectS
       objects.delete(root + request.getName());
       return DeleteObjectReply.getDefaultInstance();
     });
+  }
+
+  /** A standby reads the checkpoints of its primary. */
+  private String rootOf(String cluster) {
+    require(cluster.matches("[\\w-]*"), "that is not a cluster id");
+    return cluster.isEmpty() ? root : cluster + "/manager/";
   }
 
   private static void require(boolean condition, String message) {

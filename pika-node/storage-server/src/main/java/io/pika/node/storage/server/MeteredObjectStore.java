@@ -101,6 +101,21 @@ final class MeteredObjectStore implements ObjectStore, GuardedObjectStore.Observ
   }
 
   @Override
+  public void deleteAll(List<String> keys) throws ObjectStoreException {
+    deletes.requests().increment();
+    try {
+      store.deleteAll(keys);
+    } catch (ObjectStoreException e) {
+      throw failed(deletes, e);
+    }
+  }
+
+  @Override
+  public String warning() throws ObjectStoreException {
+    return store.warning();
+  }
+
+  @Override
   public void markerRead() {
     gets.requests().increment();
   }

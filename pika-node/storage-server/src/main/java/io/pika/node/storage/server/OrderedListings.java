@@ -83,6 +83,16 @@ final class OrderedListings implements ObjectStore {
   }
 
   @Override
+  public void deleteAll(List<String> keys) throws ObjectStoreException {
+    store.deleteAll(keys);
+  }
+
+  @Override
+  public String warning() throws ObjectStoreException {
+    return store.warning();
+  }
+
+  @Override
   public void close() {
     store.close();
   }

@@ -1,6 +1,7 @@
 package io.pika.node.storage.server;
 
 import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.RegionRole;
 import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
 import io.pika.core.topology.Topology;
@@ -23,7 +24,7 @@ final class RetentionRules {
 
   /** An upgraded cluster keeps its restore windows until the operator finalizes. A tenant's tables share its quota equally. */
   HistoryLimit limitOf(Table table) {
-    if (!isFinalized()) {
+    if (!isFinalized() || keepsAll()) {
       return HistoryLimit.NONE;
     }
     HistoryLimit limit = configured.forQuota(table.limits().storedBytes());
@@ -34,6 +35,11 @@ final class RetentionRules {
     // Counting the default tenant's tables would scan those of the whole cluster.
     int tables = tenant.id() == Tenant.DEFAULT_ID ? 1 : Math.max(1, topology.tablesOf(tenant.id()).size());
     return limit.forQuota(Math.ceilDiv(tenant.limits().storedBytes(), tables));
+  }
+
+  /** A fenced region's deletes could still be replicated to its successor, whose tables share these objects. */
+  boolean keepsAll() {
+    return topology.config().role().kind() == RegionRole.Kind.FENCED;
   }
 
   private boolean isFinalized() { return topology.config().featureLevel() >= FeatureLevel.SAFEGUARDS; }

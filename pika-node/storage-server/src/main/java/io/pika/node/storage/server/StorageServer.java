@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 public final class StorageServer implements Role {
   private static final int MAX_REPORTED_TABLES = 100;
   private static final int MAX_PROBLEMS = 10;
-  private static final int PREFETCH_THREADS = 32;
+  private static final int PREFETCH_THREADS = 64;
 
   /**
    * The settings and dependencies of a storage server.
@@ -51,7 +51,16 @@ public final class StorageServer implements Role {
    */
   public record Options(int self, String clusterId, Path directory, Topology topology, IntFunction<Wal> wal,
       ObjectStore objects,
-      Duration uploadInterval, long cacheBytes, KeySource keys, HistoryLimit historyLimit) {
+      UploadIntervals uploadIntervals, long cacheBytes, KeySource keys, HistoryLimit historyLimit) {
+    /** With one interval for all sizes. */
+    public Options(int self, String clusterId, Path directory, Topology topology, IntFunction<Wal> wal,
+        ObjectStore objects, Duration uploadInterval, long cacheBytes, KeySource keys,
+        HistoryLimit historyLimit) {
+      this(self, clusterId, directory, topology, wal, objects,
+          new UploadIntervals(uploadInterval, uploadInterval),
+          cacheBytes, keys, historyLimit);
+    }
+
     /** Without a history limit. */
     public Options(int self, String clusterId, Path directory, Topology topology, IntFunction<Wal> wal,
         ObjectStore objects, Duration uploadInterval, long cacheBytes, KeySource keys) {
@@ -91,7 +100,7 @@ public final class StorageServer implements Role {
     history = new HistoryService(options, context, tables);
     managerObjects = new ManagerObjectService(objects, options.clusterId());
     reads = new ReadService(options, context, tables);
-    tiering = new TieringReport(options, context);
+    tiering = new TieringReport(options, context, meter);
   }
 
   /** Waits for neither the object store nor the WAL. */
@@ -147,7 +156,7 @@ public final class StorageServer implements Role {
     objects.addTo(usage);
     tiering.addTo(usage, tables.polled());
     heartbeat.setStorage(StorageStatus.newBuilder().setTiering(usage).setObjectStore(objects.location())
-        .setError(probe.error())
+        .setError(probe.error()).setWarning(probe.warning())
         .addAllTables(reported.values()));
   }
 

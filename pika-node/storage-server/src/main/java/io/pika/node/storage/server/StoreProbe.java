@@ -8,12 +8,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tests the object store at start and after a failed request, until it works. A healthy store is left alone. */
 final class StoreProbe implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreProbe.class);
+  private static final int WARNING_CHECK_MINUTES = 10;
   private static final Backoff RETRY_MS = new Backoff(200, 5000);
   /** Written in this order. Sorting by time, length, number, letter case or directory gives another order than sorting by bytes. */
   private static final List<String> NAMES = List.of("probe", "a/1", "9", "Z", "a-1", "10");
@@ -23,6 +25,7 @@ final class StoreProbe implements Runnable {
   private final String prefix;
   private final Semaphore failures;
   private volatile String error = "";
+  private volatile String warning = "";
   private volatile boolean passedOnce;
   private volatile boolean refusesWrites;
 
@@ -63,11 +66,27 @@ final class StoreProbe implements Runnable {
           Thread.sleep(retryDelay(retries++));
         }
         Thread.sleep(retryDelay(retries));
-        failures.acquire();
+        awaitFailure();
       }
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** A warning is checked again meanwhile, so that it ends once the bucket is corrected. */
+  private void awaitFailure() throws InterruptedException {
+    do {
+      try {
+        warning = objects.warning();
+      } catch (ObjectStoreException e) {
+        LOG.debug("Cannot check the lifecycle rules", e);
+      }
+    } while (!failures.tryAcquire(WARNING_CHECK_MINUTES, TimeUnit.MINUTES));
+  }
+
+  /** See {@link ObjectStore#warning}. */
+  String warning() {
+    return warning;
   }
 
   private boolean passes() {

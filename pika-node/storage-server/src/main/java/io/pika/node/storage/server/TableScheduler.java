@@ -44,10 +44,14 @@ final class TableScheduler implements AutoCloseable {
   /** How long an active table of a shared node is left out of the polls while it has no work. */
   private static final long SHARED_REST_MS = 10_000;
   private static final int UPLOAD_THREADS = 4;
+  /** These mostly wait: at 100 ms for each request, 500 tables with an upload every 10 s keep 25 busy. One tenant gets half. */
+  private static final int SMALL_UPLOAD_THREADS = 96;
   private static final int FOLD_THREADS = 2;
   private static final int MERGE_THREADS = 3;
   /** Per WAL group. After a start or takeover, each idle table is read once to learn when its history expires. */
   private static final int MAX_INSPECTIONS = 2;
+  /** Tables that have waited this long without a reason are reported before those with larger backlogs. */
+  private static final long OVERDUE_MS = 100_000;
   private static final int MAX_QUEUED_JOBS = 16_384;
 
   private final StorageServer.Options options;
@@ -63,6 +67,8 @@ final class TableScheduler implements AutoCloseable {
   private final ExecutorService foldThreads = Pools.elastic("storage-fold", Integer.MAX_VALUE);
   private final ExecutorService mergeThreads = Pools.elastic("storage-merge", Integer.MAX_VALUE);
   private final FairExecutor uploads = new FairExecutor(uploadThreads, UPLOAD_THREADS, MAX_QUEUED_JOBS);
+  private final FairExecutor smallUploads = new FairExecutor(uploadThreads, SMALL_UPLOAD_THREADS,
+      MAX_QUEUED_JOBS);
   private final FairExecutor folds = new FairExecutor(foldThreads, FOLD_THREADS, MAX_QUEUED_JOBS);
   private final FairExecutor merges = new FairExecutor(mergeThreads, MERGE_THREADS, MAX_QUEUED_JOBS);
   /** Of all WAL groups, as of the last topology change. */
@@ -82,7 +88,7 @@ final class TableScheduler implements AutoCloseable {
     this.options = options;
     this.context = context;
     this.probe = probe;
-    this.pace = new UploadPace(options.uploadInterval());
+    this.pace = new UploadPace(options.uploadIntervals(), options.topology(), UploadPace.Time.SYSTEM);
     this.rules = new RetentionRules(options.topology(), options.historyLimit());
   }
 
@@ -239,7 +245,7 @@ final class TableScheduler implements AutoCloseable {
     }
     try {
       if (probe.passedOnce()) {
-        worker.schedule(table, thenPoll(uploads, table));
+        worker.schedule(table, thenPoll(worker.hasSmallBacklog() ? smallUploads : uploads, table));
       } else {
         // A server that starts on a full store has to make room for its own probe.
         worker.scheduleDeletes(table, thenPoll(uploads, table));
@@ -321,6 +327,7 @@ final class TableScheduler implements AutoCloseable {
         .map(this::withProbeError)
         .sorted(Comparator.comparing((TableUpload status) -> status.getHistoryFromMs() == 0)
             .thenComparing(status -> status.getError().isEmpty())
+            .thenComparing(status -> status.getLagMs() - status.getDeferredMs() < OVERDUE_MS)
             .thenComparingLong(status -> -status.getLagBytes()))
         .toList();
   }
@@ -338,7 +345,7 @@ final class TableScheduler implements AutoCloseable {
       pollers.shutdownNow();
       workers.values().forEach(worker -> worker.stored().retire());
     }
-    List.of(uploads, folds, merges).forEach(FairExecutor::stop);
+    List.of(uploads, smallUploads, folds, merges).forEach(FairExecutor::stop);
     List.of(pollers, uploadThreads, foldThreads, mergeThreads).forEach(Pools::stop);
   }
 }

@@ -62,7 +62,11 @@ final class TableWorker {
   /** The end of the deltas that were last folded because of the storage quota. */
   private long quotaFoldEnd;
   private long laggingSinceNanos;
-  private long retryAtNanos = System.nanoTime();
+  /** How long the backlog has waited only because it is small. */
+  private Duration deferred = Duration.ZERO;
+  /** The backlog that the meter has been told of. */
+  private long meteredEnd;
+  private long retryAtNanos;
   private boolean running;
   private boolean failed;
   private boolean inspected;
@@ -84,6 +88,7 @@ final class TableWorker {
     this.stored = stored;
     this.uploader = new TableUploader(stored, executors);
     this.pace = pace;
+    this.retryAtNanos = pace.nanos();
   }
 
   StoredTable stored() {
@@ -147,7 +152,8 @@ final class TableWorker {
   /** The extent may be stale. */
   synchronized void observe(Wal.Extent extent) {
     if (lagBytes() == 0) {
-      laggingSinceNanos = System.nanoTime();
+      laggingSinceNanos = pace.nanos();
+      deferred = Duration.ZERO;
     }
     walStart = Math.max(walStart, extent.start());
     walEnd = Math.max(walEnd, extent.end());
@@ -159,13 +165,14 @@ final class TableWorker {
   }
 
   private Duration lag() {
-    return lagBytes() == 0 ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - laggingSinceNanos);
+    return lagBytes() == 0 ? Duration.ZERO : Duration.ofNanos(pace.nanos() - laggingSinceNanos);
   }
 
   synchronized boolean isBusy() { return !dropped && (running || failed || lagBytes() > 0); }
 
   synchronized TableUpload status() {
     return TableUpload.newBuilder().setTable(id).setLagBytes(lagBytes()).setLagMs(lag().toMillis())
+        .setDeferredMs(lagBytes() == 0 ? 0 : deferred.toMillis())
         .setError(error.isEmpty() ? readError : error).setHistoryFromMs(uploader.requestedHistoryFromMs())
         .build();
   }
@@ -191,7 +198,7 @@ final class TableWorker {
     if (table.state() == TableState.DROPPING) {
       stored.retire();
     }
-    Job job = running || dropped || System.nanoTime() - retryAtNanos < 0 ? null : planner.next(table);
+    Job job = running || dropped || pace.nanos() - retryAtNanos < 0 ? null : planner.next(table);
     if (job != null) {
       uploads.execute(() -> run(job, afterFailure));
       running = true;
@@ -230,8 +237,7 @@ final class TableWorker {
         return table.maxEpoch() == 1 || maintain(policy, windowStartMs);
       };
     }
-    if (lagBytes() > 0 && !uploader.isStalled() && (suspended || walStart < urgentEnd
-        || lagBytes() >= uploadAtBytes || lag().compareTo(pace.intervalOf(id)) >= 0)) {
+    if (lagBytes() > 0 && !uploader.isStalled() && isUploadDue(table)) {
       return () -> upload(policy, windowStartMs);
     }
     boolean due = failed || maintenanceOwed || (!inspected && needsInspection(table))
@@ -244,6 +250,34 @@ final class TableWorker {
       };
     }
     return due ? () -> maintain(policy, windowStartMs) : null;
+  }
+
+  private boolean isUploadDue(Table table) {
+    if (isSuspended(table) || walStart < urgentEnd || lagBytes() >= uploadAtBytes) {
+      return true;
+    }
+    Duration late = lag().minus(pace.intervalOf(id));
+    if (late.isNegative()) {
+      return false;
+    }
+    // Deletes and evictions lower the metered size only after their upload.
+    long budget = meter.evictAtBytes(id);
+    boolean mayWait = inspected && !failed && !meter.isOverQuota(table)
+        && (budget == 0 || uploader.liveBytes() + lagBytes() <= budget);
+    if (!mayWait || late.compareTo(pace.deferralOf(table, lagBytes())) >= 0) {
+      return true;
+    }
+    deferred = late;
+    if (walEnd > meteredEnd) {
+      meteredEnd = walEnd;
+      meter.stored(id, uploader.liveBytes() + lagBytes());
+    }
+    return false;
+  }
+
+  /** Whether its next job is probably a matter of requests, and not of CPU time. */
+  synchronized boolean hasSmallBacklog() {
+    return lagBytes() < UploadPace.SMALL_BYTES;
   }
 
   private @Nullable Job nextDeletes(Table table) {
@@ -301,14 +335,14 @@ final class TableWorker {
         MAX_COLLECTION_INTERVAL_MS);
   }
 
-  private static long windowStartMs(Table table) {
+  private long windowStartMs(Table table) {
     long retentionMs = requireNonNull(table.serverless()).retentionMs();
     long stepMs = stepMs(retentionMs);
-    return (System.currentTimeMillis() - retentionMs) / stepMs * stepMs;
+    return rules.keepsAll() ? 0 : (pace.wallClockMs() - retentionMs) / stepMs * stepMs;
   }
 
   private boolean upload(FoldPolicy policy, long windowStartMs) throws StorageException {
-    long startedNanos = System.nanoTime();
+    long startedNanos = pace.nanos();
     long wanted = knownEnd();
     long trimmed = uploader.upload();
     boolean progressed;
@@ -318,6 +352,7 @@ final class TableWorker {
       notifyAll();
       if (trimmed >= wanted) {
         laggingSinceNanos = startedNanos;
+        deferred = Duration.ZERO;
       }
     }
     maintain(policy, windowStartMs);
@@ -384,7 +419,7 @@ final class TableWorker {
   }
 
   private synchronized void delay() {
-    retryAtNanos = System.nanoTime() + StoreProbe.retryDelay(retries++).toNanos();
+    retryAtNanos = pace.nanos() + StoreProbe.retryDelay(retries++).toNanos();
   }
 
   private synchronized void finish(@Nullable StorageException failure) {

@@ -6,6 +6,7 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
 import io.pika.core.rpc.TableTiering;
 import io.pika.core.rpc.TieringStatus;
+import io.pika.node.storage.StorageMeter;
 import io.pika.node.storage.cache.TableUsage;
 import io.pika.node.storage.history.ManifestContents;
 import io.pika.node.storage.table.StoredTable;
@@ -18,13 +19,14 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The sizes and cache use of tables, for the heartbeat. It does no I/O. Thread-safe. */
+/** The sizes and cache use of tables, for the heartbeat, and their requests for the meter. It does no I/O. Thread-safe. */
 final class TieringReport {
   private static final int MAX_TABLES = 100;
   private static final int MAX_TENANTS = 1000;
 
   private final StorageServer.Options options;
   private final StoredTable.Context context;
+  private final StorageMeter meter;
   /** As of each table's last refresh. Stored bytes outlast the manifests in the cache. */
   private final Map<Integer, TableTiering> known = new ConcurrentHashMap<>();
   /** Over the tables with cache use, which finds new ones, and over the known ones, which finds dropped ones. */
@@ -34,7 +36,8 @@ final class TieringReport {
   private final Map<Integer, Long> historyByTenant = new HashMap<>();
   private List<TableTiering> listed = List.of();
 
-  TieringReport(StorageServer.Options options, StoredTable.Context context) {
+  TieringReport(StorageServer.Options options, StoredTable.Context context, StorageMeter meter) {
+    this.meter = meter;
     this.options = options;
     this.context = context;
     this.rotations = List.of(new Rotation(context.blocks().usage().keySet()), new Rotation(known.keySet()));
@@ -72,6 +75,7 @@ final class TieringReport {
           .setCacheHits(usage.hits()).setCacheMisses(usage.misses())
           .setRequests(usage.gets() + usage.puts() + usage.lists() + usage.deletes()).build();
       known.put(id, after);
+      meter.requested(id, usage.takeWrites(), usage.takeReads());
     }
     totals.setCacheHits(totals.getCacheHits() + after.getCacheHits() - before.getCacheHits())
         .setCacheMisses(totals.getCacheMisses() + after.getCacheMisses() - before.getCacheMisses())

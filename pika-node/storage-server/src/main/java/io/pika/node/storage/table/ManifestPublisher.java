@@ -21,6 +21,8 @@ final class ManifestPublisher {
   private @Nullable Manifest confirmed;
   private long newestForeign;
   private long archiveVersion;
+  /** The last manifest that this publisher has published, and whose predecessors it has deleted. */
+  private long onlyManifest;
 
   ManifestPublisher(StoredTable table) {
     this.table = table;
@@ -84,7 +86,8 @@ final class ManifestPublisher {
     if (!table.blocks.putManifest(table.manifestKey(manifest.getNumber()), manifest)) {
       throw conflict(manifest);
     }
-    NavigableSet<Long> numbers = table.history.numbers();
+    // After anything but this publisher's own success, older manifests may be left to delete.
+    NavigableSet<Long> numbers = table.history.numbersFrom(previous == onlyManifest ? previous : 0);
     if (numbers.isEmpty() || numbers.last() != manifest.getNumber()) {
       throw conflict(manifest);
     }
@@ -97,6 +100,8 @@ final class ManifestPublisher {
     for (long superseded : numbers.headSet(manifest.getNumber())) {
       table.blocks.delete(table.manifestKey(superseded));
     }
+    onlyManifest = manifest.getNumber();
+    table.history.noteHead(onlyManifest);
   }
 
   private void checkObjects(Manifest manifest) throws StorageException {

@@ -245,6 +245,7 @@ public final class StoredTable {
   }
 
   private Manifest readHead() throws StorageException {
+    cachedManifest().ifPresent(cached -> history.noteHead(cached.getNumber()));
     Manifest head = history.newest().orElseGet(() -> withIdentity(Manifest.getDefaultInstance()).build());
     if (!head.getClusterId().equals(clusterId) || head.getTable() != table.id()) {
       throw StorageException.broken("object " + manifestKey(head.getNumber())

@@ -52,6 +52,18 @@ public final class TableSeeder {
     }
   }
 
+  /** See {@link ManifestContents#arrived}. The result has the slot checkpoints of what has arrived. */
+  public Manifest arrived(Manifest head) throws StorageException {
+    Manifest arrived = ManifestContents.arrived(target.blocks, head);
+    if (arrived.getWalEnd() == head.getWalEnd()) {
+      return head;
+    }
+    RecordChain chain = new RecordChain(arrived.getImage().getSlotsList());
+    Deltas.read(target.blocks, arrived, 0, arrived.getWalEnd(),
+        (offset, records) -> chain.extend(records, "the delta at offset " + offset));
+    return arrived.toBuilder().clearSlots().addAllSlots(chain.checkpoints()).build();
+  }
+
   /** Takes objects that were written under the table's own prefix. */
   public Manifest adopt(Manifest content) throws StorageException {
     return seedWal(

@@ -2,6 +2,7 @@ package io.pika.node.storage.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.core.topology.Topology;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,8 @@ class UploadPaceTest {
 
   @Test
   void onlyManySharedTablesWaitLongerAndNeverBeyondTheBound() {
-    UploadPace pace = new UploadPace(INTERVAL);
+    UploadPace pace = new UploadPace(new UploadIntervals(INTERVAL, INTERVAL), new Topology(),
+        UploadPace.Time.SYSTEM);
     IntStream.range(0, 20).forEach(pace::share);
     assertThat(pace.intervalOf(0)).isEqualTo(INTERVAL);
     IntStream.range(20, 60).forEach(pace::share);

@@ -1,0 +1,155 @@
+package io.pika.node.objectstore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.pika.core.tls.ServerIdentity;
+import io.pika.node.storage.ObjectStoreException.Kind;
+import io.pika.testkit.tls.TestCertificate;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+
+/** What the S3 client sends, and makes of the replies that Amazon documents, against a scripted server on loopback. */
+class S3RequestsTest {
+  private static final AwsCredentialsProvider KEYS = () -> AwsBasicCredentials.create("key", "secret");
+  private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(),
+      0);
+
+  @TempDir Path directory;
+  private final List<HttpExchange> requests = new CopyOnWriteArrayList<>();
+  private HttpServer server;
+
+  @AfterEach
+  void stop() {
+    server.stop(0);
+  }
+
+  private S3Location serve(HttpServer created, HttpHandler handler) {
+    server = created;
+    server.createContext("/", exchange -> {
+      exchange.getRequestBody().readAllBytes();
+      requests.add(exchange);
+      handler.handle(exchange);
+    });
+    server.start();
+    return S3Location.parse("s3://pika",
+        (created instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:" + server.getAddress().getPort(),
+        "us-east-1");
+  }
+
+  private ObjectStore open(HttpHandler handler) throws IOException {
+    return new S3ObjectStore(serve(HttpServer.create(ANY_PORT, 0), handler), KEYS, null);
+  }
+
+  private static void reply(HttpExchange exchange, int status, String body) throws IOException {
+    try (exchange) {
+      exchange.getResponseHeaders().add("x-amz-request-id", "4442587FB7D0A2F9");
+      exchange.sendResponseHeaders(status, body.isEmpty() ? -1 : body.length());
+      exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  @Test
+  void putsShareAConnection() throws Exception {
+    try (ObjectStore store = open(exchange -> reply(exchange, 200, ""))) {
+      for (int i = 0; i < 5; i++) {
+        store.putIfAbsent("key" + i, ByteBuffer.allocate(100));
+      }
+    }
+    assertThat(requests).hasSize(5).extracting(HttpExchange::getRemoteAddress)
+        .containsOnly(requests.getFirst().getRemoteAddress());
+  }
+
+  @Test
+  void aStalledGetIsRepeated() throws Exception {
+    try (ObjectStore store = open(exchange -> {
+      if (requests.size() > 1) {
+        reply(exchange, 206, "x");
+      }
+    })) {
+      assertThat(store.get("a", 0, 1)).asString().isEqualTo("x");
+    }
+    // The SDK's own retry would come after the socket's timeout, and count as its second attempt.
+    assertThat(requests.getLast().getRequestHeaders().getFirst("amz-sdk-request")).startsWith("attempt=1");
+  }
+
+  @Test
+  void deletesAreBatchedUnlessTheServerCannot() throws Exception {
+    try (ObjectStore store = open(
+        exchange -> reply(exchange, requests.size() == 2 ? 501 : 200, "<DeleteResult/>"))) {
+      for (int i = 0; i < 3; i++) {
+        store.deleteAll(List.of("a", "b"));
+      }
+    }
+    assertThat(requests).extracting(HttpExchange::getRequestMethod).containsExactly("POST", "POST", "DELETE",
+        "DELETE", "DELETE", "DELETE");
+    assertThat(requests.getFirst().getRequestHeaders().getFirst("Content-MD5")).isNotEmpty();
+  }
+
+  @Test
+  void aMissingKmsPermissionIsNamedWithTheRequestId() throws Exception {
+    try (ObjectStore store = open(exchange -> reply(exchange, 403,
+        "<Error><Code>AccessDenied</Code><Message>User is not authorized to perform:\nkms:GenerateDataKey</Message></Error>"))) {
+      assertThatThrownBy(() -> store.putIfAbsent("a", ByteBuffer.allocate(1)))
+          .hasMessageContainingAll("perform: kms:GenerateDataKey", "request id 4442587FB7D0A2F9")
+          .hasMessageNotContaining("bucket policy");
+    }
+  }
+
+  @Test
+  void aRefusedWebIdentityIsNamed() throws Exception {
+    S3Location location = serve(HttpServer.create(ANY_PORT, 0), exchange -> reply(exchange, 403,
+        "<ErrorResponse><Error><Code>AccessDenied</Code><Message>Not authorized to perform sts:AssumeRoleWithWebIdentity</Message></Error></ErrorResponse>"));
+    Map<String, String> properties = Map.of("aws.webIdentityTokenFile",
+        Files.writeString(directory.resolve("token"), "a.b.c").toString(),
+        "aws.roleArn", "arn:aws:iam::111122223333:role/pika", "aws.region", "us-east-1", "aws.endpointUrlSts",
+        String.valueOf(location.endpoint()));
+    System.setProperty("aws.disableEc2Metadata", "true");
+    properties.forEach(System::setProperty);
+    try (ObjectStore store = new S3ObjectStore(location, S3Clients.credentials(), null)) {
+      assertThatThrownBy(() -> store.get("a", 0, 1))
+          .hasMessageContainingAll("role could not be assumed", "sts:AssumeRoleWithWebIdentity")
+          .hasFieldOrPropertyWithValue("kind", Kind.MISCONFIGURED);
+    } finally {
+      properties.keySet().forEach(System::clearProperty);
+    }
+  }
+
+  @Test
+  void aPrivateCaNeedsItsFile() throws Exception {
+    Path certificate = TestCertificate.of("s3", directory).save(directory, "s3");
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(new KeyManager[]{ServerIdentity.of(certificate, directory.resolve("s3.key"), System::nanoTime)},
+        null, null);
+    HttpsServer secured = HttpsServer.create(ANY_PORT, 0);
+    secured.setHttpsConfigurator(new HttpsConfigurator(tls));
+    S3Location location = serve(secured, exchange -> reply(exchange, 206, "x"));
+
+    try (ObjectStore without = new S3ObjectStore(location, KEYS, null);
+        ObjectStore with = new S3ObjectStore(location, KEYS, S3Clients.trust(certificate))) {
+      assertThatThrownBy(() -> without.get("a", 0, 1)).hasMessageContaining("s3-ca-file");
+      assertThat(with.get("a", 0, 1)).hasSize(1);
+    }
+    assertThatThrownBy(() -> S3Clients.trust(directory.resolve("absent"))).hasMessageContaining("s3-ca-file");
+  }
+}
