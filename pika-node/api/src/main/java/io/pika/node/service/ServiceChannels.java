@@ -8,6 +8,7 @@ import io.pika.core.grpc.RpcTransport;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.tls.ClusterTls;
 import io.pika.core.topology.Topology;
+import io.pika.core.topology.TopologyChange;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ public final class ServiceChannels implements AutoCloseable {
             .intercept(new CredentialHeader(credential)));
     this.credential = credential;
     this.clusterTls = tls;
-    topology.listen(change -> closeOutdated());
+    topology.listen(this::closeOutdated);
   }
 
   public boolean isInProcess() { return transport.isInProcess(); }
@@ -68,8 +69,10 @@ public final class ServiceChannels implements AutoCloseable {
     return channels.get(nodeId, node);
   }
 
-  private synchronized void closeOutdated() {
-    channels.evictIf(node -> !node.equals(topology.node(node.id())));
+  /** A change also names a node that has restarted. Its host name may have a new address, which the old channel does not know. */
+  private synchronized void closeOutdated(TopologyChange change) {
+    channels.evictIf(node -> !node.equals(topology.node(node.id()))
+        || (!change.snapshot() && change.nodes().contains(node)));
   }
 
   @Override

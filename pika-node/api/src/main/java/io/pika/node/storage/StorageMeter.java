@@ -8,6 +8,9 @@ public interface StorageMeter {
 
   boolean isOverQuota(Table table);
 
+  /** More object store requests were made for a table. Writes are PUT and LIST, which S3 prices alike. */
+  default void requested(int table, long writes, long reads) {}
+
   /** The size above which the table evicts; 0 if it never does. */
   default long evictAtBytes(int table) {
     return 0;

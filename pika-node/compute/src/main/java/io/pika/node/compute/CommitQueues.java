@@ -1,12 +1,14 @@
 package io.pika.node.compute;
 
 import io.pika.core.time.TimeoutClock;
+import io.pika.core.topology.Topology;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.log.TableFrames;
 import io.pika.proxy.protocol.Reply;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * again. Its log position tells the assignments apart, so that a new one never confirms a write that an old one lost.
  */
 public final class CommitQueues implements Followers {
+  private static final Reply.Err READ_ONLY = Reply
+      .error("READONLY You can't write against a read only replica.");
+
   /**
    * A table's latest queue.
    *
@@ -29,6 +34,7 @@ public final class CommitQueues implements Followers {
   private final LongSupplier nanoTime;
   private final TimeoutClock clock;
   private final Duration timeout;
+  private volatile BooleanSupplier readOnly = () -> false;
 
   /** Replies that wait for longer than the timeout are replaced by an error. */
   public CommitQueues(LongSupplier nanoTime, Duration timeout) {
@@ -40,6 +46,11 @@ public final class CommitQueues implements Followers {
     this.nanoTime = nanoTime;
     this.clock = clock;
     this.timeout = timeout;
+  }
+
+  /** Refuses all writes while this cluster is a standby or fenced. */
+  public void follow(Topology topology) {
+    readOnly = () -> topology.config().role().isReadOnly();
   }
 
   TimeoutClock clock() {
@@ -83,6 +94,9 @@ public final class CommitQueues implements Followers {
   @Override
   public Reply.@Nullable Err tooFew(int table, int slot) {
     Latest latest = tables.get(table);
+    if (readOnly.getAsBoolean()) {
+      return READ_ONLY;
+    }
     return latest == null ? null : latest.queue.writeRefusal();
   }
 

@@ -1,6 +1,7 @@
 package io.pika.node.wal.stream;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.pika.core.net.NewAddresses;
 import io.pika.core.rpc.WalExecuteRequest;
 import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalStreamHello;
@@ -79,7 +80,7 @@ public final class AppendStream implements AutoCloseable {
   private static PlainStream open(InetSocketAddress address) throws IOException {
     SocketChannel channel = SocketChannel.open();
     try {
-      channel.socket().connect(address, (int) CONNECT_TIMEOUT.toMillis());
+      channel.socket().connect(address, (int) NewAddresses.CONNECT_TIMEOUT.toMillis());
       return new PlainStream(channel);
     } catch (IOException | RuntimeException error) {
       channel.close();

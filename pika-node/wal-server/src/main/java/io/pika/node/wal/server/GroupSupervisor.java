@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +42,10 @@ final class GroupSupervisor {
   private volatile @Nullable Running running;
   private volatile String error = "";
   private volatile boolean closed;
+  /** Until the member has caught up, or no other member leads: without a leader, a whole cluster could not start. */
+  private volatile boolean starting = true;
+  /** The node that the manager wants as the leader instead of this one; 0 if none. */
+  private final AtomicInteger transferee = new AtomicInteger();
   private int cleanedRecovery;
   private int failedStarts;
   private long firstFailedStartNanos;
@@ -146,7 +151,19 @@ final class GroupSupervisor {
       LOG.debug("WAL group {} failed", id, failure);
       error = describe(failure);
     }
+    starting = delaysReadiness() && group.members().contains(options.self())
+        && otherLeader(group).isPresent();
     logChanges();
+  }
+
+  boolean delaysReadiness() {
+    Running now = running;
+    return starting && (now == null || !now.member().hasCaughtUp());
+  }
+
+  /** Any thread. The transfer is tried once, at the next tick. */
+  void requestTransfer(int node) {
+    transferee.set(node);
   }
 
   /** The directory on which this node's member runs; empty if it has none, or must wait for the survivor of a recovery. */
@@ -248,12 +265,14 @@ final class GroupSupervisor {
     for (WalCommand command : now.dropped().commands()) {
       var _ = now.service().execute(command);
     }
+    int wanted = transferee.getAndSet(0);
     if (now.membership().reconcile(group)) {
       // Ratis notices that a newcomer has caught up only when it acknowledges an entry.
       var _ = now.member().propose(List.of());
-    } else if (now.service().isDiskLow()) {
+    } else if (now.service().isDiskLow() || wanted != 0) {
       // The leader's disk sets the limit for all tables of the group.
-      transferLeadership(node -> transport.status(node, id).filter(WalMemberStatus::getHasSpace).isPresent());
+      transferLeadership(node -> (wanted == 0 || node == wanted)
+          && transport.status(node, id).filter(WalMemberStatus::getHasSpace).isPresent());
     }
   }
 

@@ -20,6 +20,8 @@ final class RaftMember extends RatisHost<WalStateMachine> {
   private final Topology topology;
   private final int recovery;
   private volatile boolean hasSpace;
+  /** The first commit index that a leader has announced to this member. Later ones would run away under load. */
+  private volatile long catchUpIndex = Long.MAX_VALUE;
 
   RaftMember(MemberDirectory directory, List<Integer> founders, RaftTransport transport) throws IOException {
     super(directory, founders, transport,
@@ -42,6 +44,17 @@ final class RaftMember extends RatisHost<WalStateMachine> {
 
   void noteSpace(SpaceBudget budget) {
     hasSpace = budget.canTakeOver();
+  }
+
+  /** Whether it has led, or applied what was committed when a leader first reached it. Its log on disk proves neither. */
+  boolean hasCaughtUp() {
+    if (catchUpIndex == Long.MAX_VALUE) {
+      rpc().leaderCommit().ifPresent(commit -> catchUpIndex = commit.index());
+    }
+    if (isLeader()) {
+      catchUpIndex = -1;
+    }
+    return info().getLastAppliedIndex() >= catchUpIndex;
   }
 
   int recovery() {

@@ -148,6 +148,7 @@ final class WalGroupService implements AutoCloseable {
         .setAppliedIndex(Math.max(0, member.info().getLastAppliedIndex())).addAllVoters(voters)
         .setRetainedBytes(budget.retainedBytes()).addAllTables(leader ? largest : List.of())
         .setLog(member.isJoining() ? WalGroupStatus.Log.LOG_NONE : WalGroupStatus.Log.LOG_PRESENT)
+        .setCatchingUp(!member.hasCaughtUp())
         .setRecovery(member.recovery()).setCompleteUntilMs(stamp.getTimeMs())
         .setCompleteUntilVersion(stamp.getTopologyVersion()).setError(error());
   }

@@ -16,12 +16,14 @@ import io.pika.node.service.StreamService;
 import io.pika.node.wal.LocalMembers;
 import io.pika.node.wal.stream.AppendStreamServer;
 import io.pika.node.wal.transport.RaftTransport;
+import io.pika.node.wal.transport.SpareConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -37,11 +39,14 @@ public final class WalServer implements Role {
   private final Options options;
   private final GroupSupervisor.Intervals intervals;
   private final RaftTransport transport;
+  private final SpareConnections spares;
   private final WalMetrics metrics = new WalMetrics();
   private final Map<Integer, GroupSupervisor> groups = new ConcurrentHashMap<>();
   private final WalGrpcService calls = new WalGrpcService(groups);
   private final LocalReads localReads = new LocalReads(this::readApplied, LocalReads.TIMEOUT);
   private List<WalGroup> followed = List.of();
+  /** Groups that are added later do not make a ready node unready. */
+  private final List<WalGroup> groupsAtStart;
   private boolean closed;
 
   /**
@@ -57,7 +62,9 @@ public final class WalServer implements Role {
   private WalServer(Options options, GroupSupervisor.Intervals intervals) throws IOException {
     this.options = options;
     this.intervals = intervals;
+    groupsAtStart = options.topology().config().walGroups();
     transport = new RaftTransport(options.raftAddress(), options.topology(), options.credentials());
+    spares = new SpareConnections(transport, options.self());
   }
 
   /** Returns once raft-port is bound. The members start in the background. */
@@ -144,6 +151,19 @@ public final class WalServer implements Role {
     }
   }
 
+  /** By group, the node that should lead it instead of this one. Does not block. */
+  public void requestTransfers(Map<Integer, Integer> transferees) {
+    groups.forEach((id, group) -> group.requestTransfer(transferees.getOrDefault(id, 0)));
+  }
+
+  /** What the node waits for before it is ready. It needs no manager, which may be restarting too. */
+  public Optional<String> readinessBlocker() {
+    return groupsAtStart.stream().filter(group -> group.members().contains(options.self())).map(WalGroup::id)
+        .filter(
+            id -> Optional.ofNullable(groups.get(id)).filter(GroupSupervisor::delaysReadiness).isPresent())
+        .findFirst().map(id -> "its member of WAL group " + id + " to catch up");
+  }
+
   List<WalGroupStatus> statuses() {
     return groups.values().stream().flatMap(group -> group.status().stream()).toList();
   }
@@ -165,6 +185,7 @@ public final class WalServer implements Role {
       closed = true;
     }
     localReads.close();
+    spares.close();
     groups.values().forEach(GroupSupervisor::stop);
     try {
       transport.close();

@@ -1,6 +1,7 @@
 package io.pika.node.wal.transport;
 
 import io.pika.core.model.NodeInfo;
+import io.pika.core.net.NewAddresses;
 import io.pika.core.topology.Topology;
 import io.pika.node.service.Credentials;
 import java.io.IOException;
@@ -80,7 +81,7 @@ public final class RaftTransport implements RaftNetwork, AutoCloseable {
 
   @Override
   public byte[] call(int node, Frame request, Duration timeout) throws IOException {
-    Queue<Connection> pool = idle.computeIfAbsent(node, _ -> new ArrayBlockingQueue<>(MAX_IDLE_PER_NODE));
+    Queue<Connection> pool = pool(node);
     long deadline = clock().nanos() + timeout.toNanos();
     while (true) {
       Connection pooled = pool.poll();
@@ -99,6 +100,22 @@ public final class RaftTransport implements RaftNetwork, AutoCloseable {
       }
       return reply.result();
     }
+  }
+
+  /** Checks that many pooled connections, and opens those that are missing. */
+  void keepConnected(int node, int count, Duration timeout) throws IOException {
+    Queue<Connection> pool = pool(node);
+    int wanted = Math.min(count, MAX_IDLE_PER_NODE);
+    for (int i = 0; i < wanted; i++) {
+      Connection pooled = pool.size() < wanted ? null : pool.poll();
+      // No group has the id 0, so the reply is an error that costs the peer nothing.
+      exchange(pooled == null ? connect(node) : pooled, new Frame(Frame.STATUS, 0, new byte[0]), timeout,
+          pool);
+    }
+  }
+
+  private Queue<Connection> pool(int node) {
+    return idle.computeIfAbsent(node, _ -> new ArrayBlockingQueue<>(MAX_IDLE_PER_NODE));
   }
 
   private Frame exchange(Connection connection, Frame request, Duration timeout, Queue<Connection> pool)
@@ -127,7 +144,8 @@ public final class RaftTransport implements RaftNetwork, AutoCloseable {
     Socket socket = SocketChannel.open().socket();
     try {
       deadlines.set(socket, clock().extend(TIMEOUT));
-      socket.connect(new InetSocketAddress(peer.host(), peer.profile().raftPort()));
+      socket.connect(new InetSocketAddress(peer.host(), peer.profile().raftPort()),
+          (int) NewAddresses.CONNECT_TIMEOUT.toMillis());
       return new Connection(socket, authenticator.asClient(socket, peer.host()));
     } catch (IOException error) {
       deadlines.close(socket);

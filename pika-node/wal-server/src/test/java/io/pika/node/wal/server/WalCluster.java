@@ -83,6 +83,11 @@ final class WalCluster implements AutoCloseable {
   }
 
   void startWith(int id, Credentials own) throws IOException {
+    announce(startUnannounced(id, own));
+  }
+
+  /** The others still have its previous address. */
+  NodeInfo startUnannounced(int id, Credentials own) throws IOException {
     InetAddress host = InetAddress.getLoopbackAddress();
     int raftPort = FreePort.any();
     WalServer server = WalServer.start(new WalServer.Options(id, directory(id),
@@ -93,8 +98,11 @@ final class WalCluster implements AutoCloseable {
         server.services(), server.appendStreams(rules));
     FaultProxy proxy = FaultProxy.to(service.port());
     nodes.put(id, new Node(server, service, proxy));
-    NodeInfo info = new NodeInfo(id, "127.0.0.1", 0, 0, 0, 0, "",
+    return new NodeInfo(id, "127.0.0.1", 0, 0, 0, 0, "",
         new NodeProfile("", Set.of(NodeRole.WAL), proxy.port(), raftPort));
+  }
+
+  void announce(NodeInfo info) {
     topology.apply(
         new TopologyChange(topology.version() + 1, false, List.of(info), List.of(), List.of(), List.of()));
   }
