@@ -11,6 +11,7 @@ import io.pika.core.settings.Settings;
 import io.pika.node.settings.NodeSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /** What the process says goes to the console; whoever started it keeps it. */
 final class Logging {
@@ -44,6 +45,10 @@ final class Logging {
     root.setLevel(Level.WARN);
     // Ratis warns at every retry; the WAL server logs leader changes and failures once.
     context.getLogger("org.apache.ratis").setLevel(Level.OFF);
+    // gRPC logs through java.util.logging, with a stack trace for each lookup of a restarting peer's name.
+    SLF4JBridgeHandler.removeHandlersForRootLogger();
+    SLF4JBridgeHandler.install();
+    context.getLogger("io.grpc.internal.ManagedChannelImpl").setLevel(Level.ERROR);
     // Of the manager in a standalone server.
     context.getLogger("audit").setLevel(Level.INFO);
     ch.qos.logback.classic.Logger own = context.getLogger("io.pika");

@@ -4,6 +4,7 @@ import io.netty.handler.ssl.SslContext;
 import io.pika.core.disk.DiskProbe;
 import io.pika.core.disk.LogOutput;
 import io.pika.core.model.NodeRole;
+import io.pika.core.net.NewAddresses;
 import io.pika.core.settings.NodeMemory;
 import io.pika.core.settings.ProcessArguments;
 import io.pika.core.settings.ProcessArguments.Switch;
@@ -114,6 +115,7 @@ public final class NodeMain implements AutoCloseable {
   }
 
   public static void main(String[] arguments) throws InterruptedException {
+    NewAddresses.shortenDnsCaches();
     switch (ProcessArguments.parse(arguments, NodeSettings.SPEC, NodeVersion.TEXT, ACCEPT_LOG_DAMAGE,
         ACCEPT_RESTORE, DISCARD_REPLICATED)) {
       case ProcessArguments.Outcome.Say(String text, int exitCode) -> {
@@ -266,7 +268,8 @@ public final class NodeMain implements AutoCloseable {
     node.admin.serve(
         new NodeAdmin.Sources(server, identity.clusterId(), topology, control, node.lease,
             data == null ? null : new DataMetrics(data.executor, data.replication), peers.stats(),
-            peerServer.stats(), node.facts::troubles, node.facts::freeBytes, node.memory, node.facts::tables),
+            peerServer.stats(), node.facts::troubles, node.facts::freeBytes, node.memory, node.facts::tables,
+            node.roles::readinessBlocker),
         node.roles.metrics());
     LOG.info("node {} serves clients on {}, peers on {}, metrics on {}", self, node.listeners.clients(),
         node.listeners.peers(), node.listeners.admin());

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.core.grpc.RefusalCounters;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.PasswordHash;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
@@ -50,6 +51,7 @@ import io.pika.node.storage.client.ReadClient;
 import io.pika.node.storage.keys.StorageKeys;
 import io.pika.node.storage.server.HistoryService;
 import io.pika.node.storage.server.StorageServer;
+import io.pika.node.storage.server.UploadIntervals;
 import io.pika.node.storage.server.UploadWitness;
 import io.pika.node.storage.table.HistoryLimit;
 import io.pika.node.store.format.StoreDirectory;
@@ -64,6 +66,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,6 +92,9 @@ final class Roles implements AutoCloseable {
   private final List<Runnable> closers = new ArrayList<>();
   /** Used only through {@link #guarded}. */
   private final @Nullable ObjectStore objects;
+  /** Until it is compiled, a hash takes six times as long, and the clients of a replaced gateway all log in at once. */
+  private final Thread firstPasswordHash = Thread.ofPlatform().daemon().name("password-warm-up")
+      .unstarted(() -> PasswordHash.hash("warm-up", new SecureRandom()));
   private @Nullable GuardedObjectStore guarded;
   private @Nullable CommitPath commitPath;
 
@@ -130,7 +136,7 @@ final class Roles implements AutoCloseable {
     }
     try {
       return ObjectStores.open(location, settings.get(NodeSettings.S3_ENDPOINT),
-          settings.get(NodeSettings.S3_REGION));
+          settings.get(NodeSettings.S3_REGION), settings.get(NodeSettings.S3_CA_FILE));
     } catch (IllegalArgumentException invalid) {
       throw new StartException(ExitCode.USAGE, "object-store: " + invalid.getMessage());
     }
@@ -175,6 +181,9 @@ final class Roles implements AutoCloseable {
     metrics.add(node.server().exportMetrics());
     metrics.add(node.server().transactionMetrics());
     metrics.add(refusals);
+    if (profile.roles().equals(Set.of(NodeRole.GATEWAY))) {
+      firstPasswordHash.start();
+    }
     if (isCompute() || profile.servicePort() != 0) {
       startServerless(node);
     }
@@ -273,6 +282,7 @@ final class Roles implements AutoCloseable {
     };
     SlotExecutor executor = node.engine().executor().orElseThrow();
     CommitPath path = commitPath();
+    path.commits().follow(node.topology());
     // Shorter than the gateway's timeout, so that the client gets the error that names the cause.
     ReadClient storage = new ReadClient(node.topology(), channels,
         settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(3).dividedBy(5), TimeoutClock.system());
@@ -328,6 +338,7 @@ final class Roles implements AutoCloseable {
           new InetSocketAddress(host, profile.raftPort()), node.topology(), node.credentials(),
           settings.get(NodeSettings.WAL_TABLE_LIMIT)));
       add(server);
+      node.control().onWalTransfers(server::requestTransfers);
       streams = server.appendStreams(rules);
       members = colocation.publish(server);
     }
@@ -336,7 +347,7 @@ final class Roles implements AutoCloseable {
       add(StorageServer
           .start(new StorageServer.Options(self.nodeId(), self.clusterId(), directory.resolve("storage"),
               node.topology(), wal.readingFrom(members)::group, store,
-              settings.get(NodeSettings.UPLOAD_INTERVAL),
+              uploadIntervals(),
               settings.get(NodeSettings.STORAGE_CACHE), storageKeys(node, store),
               new HistoryLimit(settings.get(NodeSettings.HISTORY_RATIO),
                   settings.get(NodeSettings.HISTORY_ALLOWANCE))),
@@ -352,6 +363,15 @@ final class Roles implements AutoCloseable {
     node.control().reporting(heartbeat -> services.forEach(role -> role.report(heartbeat)));
   }
 
+  /** An operator who has set only upload-interval has chosen it for all writes. */
+  private UploadIntervals uploadIntervals() {
+    Duration interval = settings.get(NodeSettings.UPLOAD_INTERVAL);
+    boolean coversAll = !settings.origin(NodeSettings.UPLOAD_INTERVAL).equals("default")
+        && settings.origin(NodeSettings.SMALL_UPLOAD_INTERVAL).equals("default");
+    return new UploadIntervals(interval,
+        coversAll ? interval : settings.get(NodeSettings.SMALL_UPLOAD_INTERVAL));
+  }
+
   private void add(Role role) {
     services.add(role);
     metrics.add(role);
@@ -359,11 +379,17 @@ final class Roles implements AutoCloseable {
   }
 
   void transferWalLeadership() {
-    for (Role role : services) {
-      if (role instanceof WalServer wal) {
-        wal.transferLeadership();
-      }
-    }
+    walServer().ifPresent(WalServer::transferLeadership);
+  }
+
+  Optional<String> readinessBlocker() {
+    return firstPasswordHash.isAlive()
+        ? Optional.of("the password check to warm up")
+        : walServer().flatMap(WalServer::readinessBlocker);
+  }
+
+  private Optional<WalServer> walServer() {
+    return services.stream().filter(WalServer.class::isInstance).map(WalServer.class::cast).findFirst();
   }
 
   RefusalCounters refusals() {

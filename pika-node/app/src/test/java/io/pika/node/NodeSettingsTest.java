@@ -36,6 +36,9 @@ class NodeSettingsTest {
       admin-bind: 127.0.0.1
       admin-port: 8221
       advertise-host:
+      announce-host:
+      announce-port: 0
+      announce-tls-port: 0
       zone:
       host-label:
       revision:
@@ -74,7 +77,9 @@ class NodeSettingsTest {
       object-store:
       s3-endpoint:
       s3-region:
+      s3-ca-file:
       upload-interval: 10s
+      small-upload-interval: 5m
       history-ratio: 10
       history-allowance: 1gb
       storage-cache: 2gb

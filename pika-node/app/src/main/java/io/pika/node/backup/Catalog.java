@@ -145,7 +145,7 @@ final class Catalog {
   /** Removes the marker, and the objects unless the backup has an entry. */
   void discard(String id) throws StorageException {
     if (find(id).isEmpty()) {
-      deleteAll(blocks.listKeys(new BackupPrefix(id).root()));
+      blocks.deleteAll(blocks.listKeys(new BackupPrefix(id).root()));
     }
     blocks.delete(markers + id);
   }

@@ -220,6 +220,11 @@ public final class ControlPlane implements AutoCloseable {
     membership.reporting(status);
   }
 
+  /** The listener hears with each heartbeat which WAL groups should get which other leader. It must not block. */
+  public void onWalTransfers(Consumer<Map<Integer, Integer>> listener) {
+    membership.onWalTransfers(listener);
+  }
+
   /** Does not wait for it. */
   public void heartbeatNow() {
     membership.heartbeatNow();

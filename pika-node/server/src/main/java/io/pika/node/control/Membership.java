@@ -86,6 +86,7 @@ public final class Membership implements AutoCloseable {
   private volatile long announcedVersion;
   private volatile Consumer<HeartbeatRequest.Builder> roleStatus = heartbeat -> {};
   private volatile Consumer<Map<Integer, Long>> comparing = orders -> {};
+  private volatile Consumer<Map<Integer, Integer>> walTransfers = _ -> {};
   private volatile @Nullable String trouble = "not registered with a manager yet";
   private @Nullable Thread thread;
 
@@ -266,6 +267,10 @@ public final class Membership implements AutoCloseable {
     comparing = orders;
   }
 
+  void onWalTransfers(Consumer<Map<Integer, Integer>> listener) {
+    walTransfers = listener;
+  }
+
   private boolean beat() {
     long sentAt = nanoTime.getAsLong();
     try {
@@ -276,6 +281,7 @@ public final class Membership implements AutoCloseable {
       lifecycle.answered(sent, reply.getWaitFor());
       pauseMs = pace.after(sent, heartbeatMs, reply.getLeaseMs(),
           mayRest() && !facts.hasFollowers() && announcedVersion == sent.getAppliedVersion());
+      walTransfers.accept(reply.getWalTransfersMap());
       comparing.accept(reply.getCompareList().stream()
           .collect(Collectors.toMap(CompareOrder::getTable, CompareOrder::getNumber)));
       if (trouble != null) {

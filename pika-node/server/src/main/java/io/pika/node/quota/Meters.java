@@ -48,6 +48,7 @@ public final class Meters implements StorageMeter, MeterBinder {
   private final Map<Integer, TableMeter> tables = new ConcurrentHashMap<>();
   private final Map<RateKey, RateLimit> rates = new ConcurrentHashMap<>();
   private final Map<Integer, Long> storedBytes = new ConcurrentHashMap<>();
+  private final Map<Integer, TableTraffic> storeRequests = new ConcurrentHashMap<>();
   private volatile Restrictions restrictions = Restrictions.getDefaultInstance();
   /** Among how many nodes a new bucket divides its limit. With a manager it starts with all of it, and any excess is repaid. */
   private volatile int assumedNodes = 1;
@@ -167,6 +168,17 @@ public final class Meters implements StorageMeter, MeterBinder {
     storedBytes.put(table, bytes);
   }
 
+  @Override
+  public void requested(int id, long writes, long reads) {
+    Table table = topology.table(id);
+    if (table != null && writes + reads > 0 && topology.config().featureLevel() >= FeatureLevel.SAFEGUARDS) {
+      storeRequests.merge(id,
+          TableTraffic.newBuilder().setTable(identity(table)).setStoreWrites(writes).setStoreReads(reads)
+              .build(),
+          UsageOutbox::sum);
+    }
+  }
+
   /** Moves all counts to the outbox. Only the reporter's thread calls this and the methods below. */
   void drainTo(UsageOutbox outbox, long nowMs) {
     tables.forEach((id, meter) -> {
@@ -178,6 +190,7 @@ public final class Meters implements StorageMeter, MeterBinder {
         tables.remove(id, meter);
       }
     });
+    storeRequests.keySet().forEach(id -> outbox.add(requireNonNull(storeRequests.remove(id)), nowMs));
     storedBytes.forEach((table, bytes) -> {
       outbox.stored(table, bytes);
       storedBytes.remove(table, bytes);

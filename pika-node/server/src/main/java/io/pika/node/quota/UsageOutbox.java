@@ -31,16 +31,22 @@ final class UsageOutbox {
   }
 
   void add(TableTraffic traffic, long nowMs) {
-    if (traffic.getRequestUnits() == 0 && traffic.getEgressBytes() == 0) {
+    if (traffic.getRequestUnits() == 0 && traffic.getEgressBytes() == 0 && traffic.getStoreWrites() == 0
+        && traffic.getStoreReads() == 0) {
       return;
     }
     Map<Integer, TableTraffic> hour = open
         .computeIfAbsent(entries < MAX_ENTRIES ? hour(nowMs) : open.lastKey(), _ -> new HashMap<>());
     entries -= hour.size();
-    hour.merge(traffic.getTable().getId(), traffic, (before, more) -> more.toBuilder()
-        .setRequestUnits(before.getRequestUnits() + more.getRequestUnits())
-        .setEgressBytes(before.getEgressBytes() + more.getEgressBytes()).build());
+    hour.merge(traffic.getTable().getId(), traffic, UsageOutbox::sum);
     entries += hour.size();
+  }
+
+  static TableTraffic sum(TableTraffic before, TableTraffic more) {
+    return more.toBuilder().setRequestUnits(before.getRequestUnits() + more.getRequestUnits())
+        .setEgressBytes(before.getEgressBytes() + more.getEgressBytes())
+        .setStoreWrites(before.getStoreWrites() + more.getStoreWrites())
+        .setStoreReads(before.getStoreReads() + more.getStoreReads()).build();
   }
 
   void stored(int table, long bytes) {

@@ -343,7 +343,7 @@ public final class NodeServer implements AutoCloseable {
         .on(Command.SCANDB, keyCountsByType::run)
         .on(Command.SLOTSHASHKEY, new SlotHashCommand(access)::run)
         .on(Command.CLIENT, clientCommands::run).on(Command.MONITOR, observers::monitor)
-        .on(Command.CLUSTER, new ClusterCommand(parts.self(), parts.topology())::run)
+        .on(Command.CLUSTER, new ClusterCommand(parts.self(), parts.topology(), parts.settings())::run)
         .on(Command.REPLCONF, sync::configure).on(Command.SYNC, sync::sync)
         .on(Command.ROLE, (_, _, reply) -> reply.complete(ClusterView.ROLE))
         .on(Command.CONFIG,

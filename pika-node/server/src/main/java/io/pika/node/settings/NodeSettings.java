@@ -61,6 +61,13 @@ public final class NodeSettings {
       "Port of /metrics, /health and /ready (HTTP).");
   public static final Setting<String> ADVERTISE_HOST = Setting.string("advertise-host", "",
       "Host at which clients and other nodes reach this node; defaults to the first address of bind.");
+  public static final Setting<String> ANNOUNCE_HOST = Setting.string("announce-host", "",
+      "Host that CLUSTER SLOTS, SHARDS and NODES give to clients, such as that of a load balancer; defaults to advertise-host.")
+      .check(host -> host.matches("[A-Za-z0-9._:-]{0,253}"), "a host name or an address");
+  public static final Setting<Integer> ANNOUNCE_PORT = Setting.integer("announce-port", 0,
+      "Port that they give to the clients of port; 0 gives port.").between("0", "65535");
+  public static final Setting<Integer> ANNOUNCE_TLS_PORT = Setting.integer("announce-tls-port", 0,
+      "Port that they give to the clients of tls-port; 0 gives tls-port.").between("0", "65535");
   public static final Setting<String> ZONE = Setting.string("zone", "",
       "Failure domain, such as a rack or a data centre; replicas are spread over zones.");
   public static final Setting<String> HOST_LABEL = Setting.string("host-label", "",
@@ -181,9 +188,16 @@ public final class NodeSettings {
       "URL of an S3-compatible server, such as MinIO; empty: Amazon S3.");
   public static final Setting<String> S3_REGION = Setting.string("s3-region", "",
       "Region of the bucket; empty: AWS_REGION or the AWS profile, else us-east-1.");
+  public static final Setting<Path> S3_CA_FILE = Setting.path("s3-ca-file", "",
+      "PEM CA certificates for verifying the S3 server. Empty: Java's trust store.");
   public static final Setting<Duration> UPLOAD_INTERVAL = Setting.duration("upload-interval", "10s",
       "Role storage: how long committed records may wait before they are uploaded. With over 20 tables of shared compute nodes,"
           + " those wait longer in proportion, up to 90 s.")
+      .between("100ms", "1h");
+  public static final Setting<Duration> SMALL_UPLOAD_INTERVAL = Setting.duration("small-upload-interval",
+      "5m",
+      "Role storage: how long less than 1 MB of an awake table may wait instead, if its WAL group has three members. Needs feature level 3."
+          + " If only upload-interval is set, that applies to all sizes.")
       .between("100ms", "1h");
   public static final Setting<Integer> HISTORY_RATIO = Setting.integer("history-ratio", 10,
       "Role storage: a table's oldest history expires early above this multiple of the table's size. 0: no limit.")
@@ -252,7 +266,8 @@ public final class NodeSettings {
   public static final SettingsSpec SPEC = SettingsSpec.of("pika-node", DIR, NAME, ROLES, BIND, PORT, TLS_PORT,
       TLS_BIND, TENANT_DOMAIN, PROXY_PROTOCOL_FROM, REGION_SECRET_FILE, REGION_CA_FILE,
       TLS_CERT_FILE, TLS_KEY_FILE, PEER_BIND, PEER_PORT, SERVICE_PORT, RAFT_PORT,
-      ADMIN_BIND, ADMIN_PORT, ADVERTISE_HOST, ZONE, HOST_LABEL, REVISION, MANAGER, MANAGER_CA_FILE,
+      ADMIN_BIND, ADMIN_PORT, ADVERTISE_HOST, ANNOUNCE_HOST, ANNOUNCE_PORT, ANNOUNCE_TLS_PORT, ZONE,
+      HOST_LABEL, REVISION, MANAGER, MANAGER_CA_FILE,
       CLUSTER_SECRET_FILE,
       COMPUTE_TICKET_FILE,
       CLUSTER_CERT_FILE, CLUSTER_KEY_FILE, CLUSTER_CA_FILE, ADMIN_TOKEN_FILE,
@@ -265,7 +280,8 @@ public final class NodeSettings {
       CLIENT_OUTPUT_BUFFER_LIMIT, MAXMEMORY_CLIENTS, LONG_REPLY_BYTES, LONG_REPLY_TIMEOUT, REQUEST_TIMEOUT,
       BROADCAST_TIMEOUT,
       FSYNC, ACKS_TIMEOUT, REPL_LOG_SIZE, REPL_COPY_RATE, REPL_COPY_LATENCY, REPL_COMPARE_RATE, OBJECT_STORE,
-      S3_ENDPOINT, S3_REGION, UPLOAD_INTERVAL, HISTORY_RATIO, HISTORY_ALLOWANCE,
+      S3_ENDPOINT, S3_REGION, S3_CA_FILE, UPLOAD_INTERVAL, SMALL_UPLOAD_INTERVAL, HISTORY_RATIO,
+      HISTORY_ALLOWANCE,
       STORAGE_CACHE, COMPUTE_CACHE, WAL_TABLE_LIMIT, WAKE_TIMEOUT,
       METERING, THROTTLE_MAX_DELAY, UNIT_MILLICORES, UNIT_CACHE, HOST_UNITS, COMPUTE_REHEARSAL,
       SHUTDOWN_TIMEOUT, MEMORY,

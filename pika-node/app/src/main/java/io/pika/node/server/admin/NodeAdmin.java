@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +33,13 @@ public final class NodeAdmin implements AutoCloseable {
    * @param freeBytes of the disk
    * @param memory how it is shared out
    * @param tables that slots are led of here
+   * @param readinessBlocker what the roles wait for after a start
    */
   public record Sources(NodeServer server, String clusterId, Topology topology, ControlPlane control,
       Lease lease,
       @Nullable DataMetrics data, PeerStats out, PeerStats in, Supplier<List<String>> troubles,
-      LongSupplier freeBytes, NodeMemory memory, Supplier<Map<Integer, TableMetrics.Facts>> tables) {}
+      LongSupplier freeBytes, NodeMemory memory, Supplier<Map<Integer, TableMetrics.Facts>> tables,
+      Supplier<Optional<String>> readinessBlocker) {}
 
   private final AdminHttp http;
   private volatile @Nullable Sources sources;
@@ -64,7 +67,8 @@ public final class NodeAdmin implements AutoCloseable {
     Sources from = sources;
     String reason = from == null
         ? "waiting for the manager's topology"
-        : from.control.lifecycle().notReadyReason().orElse("");
+        : from.control.lifecycle().notReadyReason()
+            .or(() -> from.readinessBlocker.get().map(what -> "waiting for " + what)).orElse("");
     return new AdminHttp.Page(reason.isEmpty(),
         Map.of("ready", reason.isEmpty(), "serving", from != null, "reason", reason));
   }

@@ -1,6 +1,5 @@
 package io.pika.node.gateway.discovery;
 
-import io.pika.core.model.NodeInfo;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.SlotHash;
@@ -10,9 +9,9 @@ import io.pika.proxy.routing.SlotHash;
  * redirect, a failover or the address of a compute node.
  *
  * @param host the node's, or the tenant's endpoint, which the client must keep using
- * @param port the one that the client connected to, which may be the TLS port
+ * @param port by which the client reaches the listener that it has used
  */
-public record ClusterView(NodeInfo node, String host, int port) {
+public record ClusterView(long nodeId, String host, int port, boolean tls) {
   public static final Reply ROLE = Reply.array(Reply.bulk("master"), Reply.ZERO, Reply.EMPTY_ARRAY);
   private static final int SLOTS = 16384;
   private static final Reply LAST_SLOT = Reply.of(SLOTS - 1);
@@ -56,13 +55,13 @@ public record ClusterView(NodeInfo node, String host, int port) {
 
   private Reply shardMember() {
     return Reply.map(Reply.bulk("id"), Reply.bulk(id()),
-        Reply.bulk(port == node.tlsPort() ? "tls-port" : "port"), Reply.of(port),
+        Reply.bulk(tls ? "tls-port" : "port"), Reply.of(port),
         Reply.bulk("ip"), Reply.bulk(host), Reply.bulk("endpoint"), Reply.bulk(host),
         Reply.bulk("role"), Reply.bulk("master"), Reply.bulk("replication-offset"), Reply.ZERO,
         Reply.bulk("health"), Reply.bulk("online"));
   }
 
   private String id() {
-    return "%040x".formatted(node.id());
+    return "%040x".formatted(nodeId);
   }
 }
