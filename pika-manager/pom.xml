@@ -28,6 +28,7 @@
     <dependency><groupId>io.javalin</groupId><artifactId>javalin</artifactId></dependency>
     <dependency><groupId>org.webjars</groupId><artifactId>swagger-ui</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
     <dependency><groupId>io.pika</groupId><artifactId>testkit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
   </dependencies>
 

@@ -133,6 +133,39 @@ paths:
       description: Uploaded data and backups that it does not hold are lost. Changes nothing if a node finds the marker.
       x-role: admin
       responses: {"200": {description: "{storeId, changed}"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/standby:
+    get:
+      summary: Get this cluster's role in a pair of regions, and the standby's lag
+      description: "`role` is none, primary, fenced, standby or promoted. Every write that was acknowledged before `completeUntil` is there."
+      x-role: viewer
+      responses: {"200": {description: "{role, clusterId, source, readOnly, checkpointAt, completeUntil, lagMs, lossless, tables, tablesBehind, behind: [{table, completeUntil, reason}], error}"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/standby/enable:
+    post:
+      summary: Write checkpoints for a standby region, and end a fence
+      x-role: admin
+      responses: {"200": {description: As for GET /api/v1/standby}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/standby/fence:
+    post:
+      summary: Refuse writes to serverless tables, and upload everything
+      x-role: admin
+      responses: {"200": {description: As for GET /api/v1/standby}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/standby/disable:
+    post:
+      summary: End the role of a primary or a promoted standby
+      x-role: admin
+      responses: {"200": {description: As for GET /api/v1/standby}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/standby/follow:
+    post:
+      summary: Make an empty cluster the standby of another
+      x-role: admin
+      requestBody: {content: {application/json: {schema: {type: object, required: [source], properties: {source: {type: string, description: "The primary's cluster id"}}}}}}
+      responses: {"200": {description: As for GET /api/v1/standby}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/standby/promote:
+    post:
+      summary: Stop following the primary, and accept writes
+      x-role: admin
+      requestBody: {content: {application/json: {schema: {type: object, properties: {acceptLoss: {type: boolean, default: false}}}}}}
+      responses: {"200": {description: As for GET /api/v1/standby}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/raft/groups:
     get:
       summary: List the groups of raft tables
@@ -175,7 +208,7 @@ paths:
         - {name: by, in: query, schema: {type: string, enum: [tenant, table], default: tenant}}
         - {name: from, in: query, description: "ISO 8601 time or UTC date. Default: 24 hours before `to`", schema: {type: string}}
         - {name: to, in: query, description: "Exclusive. Default: the end of the current hour", schema: {type: string}}
-      responses: {"200": {description: "{from, to, items: [{hour, tenant, table, requestUnits, computeSeconds, capacityUnitSeconds, storedByteHours, egressBytes, cost}], total}; oldest first, at most 200,000 items"}, default: {$ref: "#/components/responses/Error"}}
+      responses: {"200": {description: "{from, to, items: [{hour, tenant, table, requestUnits, computeSeconds, capacityUnitSeconds, storedByteHours, egressBytes, cost, storeWrites, storeReads, storeCost}], total}; oldest first, at most 200,000 items"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/usage.csv:
     get:
       summary: Export hourly usage as CSV
@@ -186,6 +219,7 @@ paths:
         - {name: by, in: query, schema: {type: string, enum: [tenant, table], default: tenant}}
         - {name: from, in: query, description: "ISO 8601 time or UTC date. Default: 24 hours before `to`", schema: {type: string}}
         - {name: to, in: query, description: "Exclusive. Default: the end of the current hour", schema: {type: string}}
+        - {name: storeRequests, in: query, description: "Adds the columns store_writes, store_reads and store_cost", schema: {type: boolean, default: false}}
       responses: {"200": {description: "text/csv with a header row"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/usage/month:
     get:

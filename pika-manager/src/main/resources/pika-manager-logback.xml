@@ -8,6 +8,8 @@
   <logger name="io.javalin" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
+  <!-- It warns with a stack trace at each lookup of a restarting peer's name. -->
+  <logger name="io.grpc.internal.ManagedChannelImpl" level="ERROR"/>
   <root level="INFO">
     <appender-ref ref="console"/>
   </root>

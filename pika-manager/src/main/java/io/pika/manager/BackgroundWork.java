@@ -25,6 +25,8 @@ import io.pika.manager.task.Workers;
 import io.pika.manager.tenant.KeyMaintenance;
 import io.pika.manager.tenant.StorageUpkeep;
 import io.pika.manager.tenant.TenantMaintenance;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -35,30 +37,39 @@ import org.jspecify.annotations.Nullable;
 final class BackgroundWork implements AutoCloseable {
   private final List<Workers<?>> workers;
   private final MetadataBackup backup;
+  private final Supplier<@Nullable Term> terms;
+  private final Duration standbyInterval;
 
   BackgroundWork(Supplier<@Nullable Term> terms, Settings settings, NodeChannels channels,
       MetadataStore store) {
+    this.terms = terms;
+    standbyInterval = settings.get(ManagerSettings.STANDBY_INTERVAL);
     backup = new MetadataBackup(store, terms, channels);
     Map<JobKind, Task> tasks = new EnumMap<>(new BranchTasks(channels).byKind());
     tasks.putAll(BackupJobs.tasks());
-    workers = List.of(new Workers<>("tasks", terms, new TaskRunner(channels, ExchangeTasks.around(tasks))),
-        new Workers<>("branch-expiry", terms, new BranchExpiry(System::currentTimeMillis)),
-        new Workers<>("storage-upkeep", terms, new StorageUpkeep(System::currentTimeMillis)),
-        new Workers<>("balancer", terms, new Balancer(settings.get(ManagerSettings.BALANCE_INTERVAL))),
-        new Workers<>("autoscaler", terms, new ScalingLoop(settings.get(ManagerSettings.AUTOSCALE_WINDOW))),
-        new Workers<>("backups", terms, new BackupScheduler(System::currentTimeMillis)),
-        new Workers<>("tenants", terms, new TenantMaintenance()),
-        new Workers<>("store-marker", terms, new StoreMarking()),
-        new Workers<>("usage", terms, new UsageArchiver(term -> UsageArchive.of(term, channels))),
-        new Workers<>("metadata-backup", terms, backup),
-        new Workers<>("keys", terms, new KeyMaintenance()),
-        new Workers<>("descriptors", terms, new DescriptorPublisher(channels)));
+    workers = new ArrayList<>(
+        List.of(new Workers<>("tasks", terms, new TaskRunner(channels, ExchangeTasks.around(tasks))),
+            new Workers<>("branch-expiry", terms, new BranchExpiry(System::currentTimeMillis)),
+            new Workers<>("storage-upkeep", terms, new StorageUpkeep(System::currentTimeMillis)),
+            new Workers<>("balancer", terms, new Balancer(settings.get(ManagerSettings.BALANCE_INTERVAL))),
+            new Workers<>("autoscaler", terms,
+                new ScalingLoop(settings.get(ManagerSettings.AUTOSCALE_WINDOW))),
+            new Workers<>("backups", terms, new BackupScheduler(System::currentTimeMillis)),
+            new Workers<>("tenants", terms, new TenantMaintenance()),
+            new Workers<>("store-marker", terms, new StoreMarking()),
+            new Workers<>("usage", terms, new UsageArchiver(term -> UsageArchive.of(term, channels))),
+            new Workers<>("metadata-backup", terms, backup),
+            new Workers<>("keys", terms, new KeyMaintenance()),
+            new Workers<>("descriptors", terms, new DescriptorPublisher(channels))));
     workers.forEach(Workers::start);
   }
 
   void reportTo(Recorder recorder, RestServer rest) {
-    recorder.watchBackup(backup::alerts);
+    recorder.watch(backup::alerts);
     rest.export(backup);
+    recorder.watch(rest.standbyRounds()::alerts);
+    workers.add(new Workers<>("standby", terms, rest.standbyRounds().work(standbyInterval)));
+    workers.getLast().start();
   }
 
   @Override

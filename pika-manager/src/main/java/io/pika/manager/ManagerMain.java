@@ -9,6 +9,7 @@ import io.pika.core.journal.DirectoryDisk;
 import io.pika.core.journal.JournalException;
 import io.pika.core.meta.MetadataException;
 import io.pika.core.meta.MetadataStore;
+import io.pika.core.net.NewAddresses;
 import io.pika.core.settings.ProcessArguments;
 import io.pika.core.settings.ProcessArguments.Outcome;
 import io.pika.core.settings.Settings;
@@ -31,6 +32,7 @@ import io.pika.manager.rest.access.Standby;
 import io.pika.manager.rest.cluster.ManagerProcess;
 import io.pika.manager.rest.http.Entrance;
 import io.pika.manager.rpc.RpcServer;
+import io.pika.manager.status.ServerlessAlerts;
 import io.pika.manager.store.StateStore;
 import io.pika.manager.task.NodeChannels;
 import io.pika.manager.usage.UsageSettings;
@@ -48,6 +50,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /** The manager's process: wires everything, waits for its end. */
 public final class ManagerMain {
@@ -72,9 +75,12 @@ public final class ManagerMain {
   private ManagerMain() {}
 
   public static void main(String[] arguments) {
+    NewAddresses.shortenDnsCaches();
     if (System.getProperty("logback.configurationFile") == null) {
       System.setProperty("logback.configurationFile", "pika-manager-logback.xml");
     }
+    SLF4JBridgeHandler.removeHandlersForRootLogger();
+    SLF4JBridgeHandler.install();
     Outcome outcome = ProcessArguments.parse(arguments, ManagerSettings.SPEC, version(), NEW_ADMIN_TOKEN);
     System.exit(switch (outcome) {
       case Outcome.Say say -> {
@@ -191,9 +197,13 @@ public final class ManagerMain {
         rest.export(rpc.metrics());
         work.reportTo(recorder, rest);
         recorder.watchDisk(probe);
+        if (!settings.get(ManagerSettings.WAL_ALLOW_SAME_MACHINE)) {
+          recorder.watch(term -> ServerlessAlerts.ofSharedMachines(term.state()));
+        }
         recorder.start();
         if (provisioner instanceof KubernetesProvisioner kubernetes) {
           kubernetes.start(leader::term, rest);
+          recorder.watch(_ -> kubernetes.alerts());
         }
         log.info("pika-manager {} serves the REST API on {}:{} and nodes on port {}", version(),
             address.getHostAddress(), rest.port(), host.transport.isInProcess() ? "none" : rpc.port());

@@ -131,11 +131,16 @@ public final class ManagerSettings {
       "How long a promoted tenant must be quiet to return to a shared node, and a surplus shared node waits to be drained.")
       .between("1s", "24h");
   public static final Setting<Integer> WAL_GROUPS = Setting.integer("wal-groups", 2,
-      "Raft groups of the WAL service. Raising it adds groups for new tables; lowering it removes none.")
+      "Raft groups of the WAL service for three servers. More servers get more in proportion. New groups take new tables, and none is ever removed.")
       .between("1", "64");
+  public static final Setting<Boolean> WAL_ALLOW_SAME_MACHINE = Setting.bool("wal-allow-same-machine", false,
+      "Raise no alert when members of a WAL group share a machine. For trials.");
   public static final Setting<WalMode> WAL_MODE = Setting.choice("wal-mode", WalMode.RAFT,
       "Members of a new WAL group. raft: three servers. block: one server, whose directory must be on a replicated volume."
           + " With raft, a group of one grows to three.");
+  public static final Setting<Duration> STANDBY_INTERVAL = Setting.duration("standby-interval", "1m",
+      "How often a primary region writes a checkpoint, and its standby catches up with it.")
+      .between("1s", "10m");
   public static final Setting<Duration> COMPUTE_TIMEOUT = Setting.duration("compute-timeout", "1500ms",
       "Time without heartbeats before an active serverless table fails over to an idle compute node. The effective"
           + " value is at least three times heartbeat-interval.")
@@ -162,11 +167,13 @@ public final class ManagerSettings {
       NODE_DEAD,
       ELECTION_LEASE, STORE, ADVERTISE_URL, ETCD_ENDPOINTS, ETCD_PREFIX, ETCD_USER, ETCD_PASSWORD_FILE,
       ETCD_CA_FILE, ETCD_CERT_FILE, ETCD_KEY_FILE, ETCD_TIMEOUT, ETCD_COMPACTION, LOG_FORMAT, GRAFANA_URL,
-      POOL_SIZE, MAX_POOL_SIZE, MAX_COMPUTE_NODES, WAL_GROUPS, WAL_MODE, COMPUTE_TIMEOUT, AUTOSCALE_WINDOW,
+      POOL_SIZE, MAX_POOL_SIZE, MAX_COMPUTE_NODES, WAL_GROUPS, WAL_MODE, WAL_ALLOW_SAME_MACHINE,
+      STANDBY_INTERVAL, COMPUTE_TIMEOUT, AUTOSCALE_WINDOW,
       DEFAULT_COMPUTE, SHARED_NODE_TENANTS, PROMOTE_UNITS, PROMOTE_AFTER, DEMOTE_AFTER,
       UsageSettings.INTERVAL,
       UsageSettings.RETENTION, UsageSettings.BASELINE, UsageSettings.REQUEST_PRICE,
       UsageSettings.COMPUTE_PRICE, UsageSettings.STORAGE_PRICE, UsageSettings.EGRESS_PRICE,
+      UsageSettings.STORE_WRITE_PRICE, UsageSettings.STORE_READ_PRICE,
       ProvisionerSettings.PROVISIONER,
       ProvisionerSettings.DIR, ProvisionerSettings.COMMAND_FILE,
       KubernetesSettings.URL, KubernetesSettings.TOKEN_FILE, KubernetesSettings.CA_FILE,

@@ -49,6 +49,8 @@ final class ManagerSettingsTest {
         Map.entry("max-compute-nodes", "16"),
         Map.entry("default-compute", "auto"), Map.entry("shared-node-tenants", "1000"),
         Map.entry("promote-units", "1"), Map.entry("promote-after", "30s"), Map.entry("demote-after", "10m"),
+        Map.entry("wal-allow-same-machine", "no"), Map.entry("standby-interval", "1m"),
+        Map.entry("price-million-store-writes", "5.00"), Map.entry("price-million-store-reads", "0.40"),
         Map.entry("wal-groups", "2"), Map.entry("wal-mode", "raft"), Map.entry("compute-timeout", "1500ms"),
         Map.entry("usage-interval", "10s"), Map.entry("usage-retention", "35d"),
         Map.entry("baseline-request-units", "100"), Map.entry("price-million-request-units", "0.20"),

@@ -14,6 +14,7 @@ import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.JobStep;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.rules.RegionRoles;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.task.Descriptors;
@@ -97,12 +98,22 @@ public final class BranchTasks {
 
   private void recover(TaskContext context) throws InterruptedException {
     String prefix = lineage(context.table()).location();
-    TableDescriptor descriptor = Catalog.descriptor(storage(context), prefix, context.value(PAGE));
+    String follows = context.value(RegionRoles.FOLLOWS);
+    BranchRequest.Builder request = BranchRequest.newBuilder().setSourcePrefix(prefix);
+    TableDescriptor descriptor;
+    if (follows.isEmpty()) {
+      descriptor = Catalog.descriptor(storage(context), prefix, context.value(PAGE));
+    } else {
+      request.setFollowMinWalEnd(Long.parseLong(follows));
+      descriptor = Descriptors.parse(storage(context).arrived(prefix)
+          .orElseThrow(() -> new TaskFailure("the primary has dropped the table"))
+          .getTableDescriptor().getContent());
+    }
     context.restoreAttachments(descriptor);
     if (descriptor.getBlocked() && !context.table().blocked()) {
       context.decide(new Request.BlockTable(context.job().subject(), Origin.MANAGER));
     }
-    StoredState data = share(context, context.table(), BranchRequest.newBuilder().setSourcePrefix(prefix));
+    StoredState data = share(context, context.table(), request);
     context.restored(data.getEpoch(), data.getKeys(), data.getTimeMs());
   }
 

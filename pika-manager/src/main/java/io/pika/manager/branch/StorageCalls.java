@@ -3,10 +3,13 @@ package io.pika.manager.branch;
 import io.pika.core.rpc.HistoryProto;
 import io.pika.core.rpc.HistoryProto.BranchReply;
 import io.pika.core.rpc.HistoryProto.BranchRequest;
+import io.pika.core.rpc.HistoryProto.BucketTable;
 import io.pika.core.rpc.HistoryProto.DeletePrefixRequest;
 import io.pika.core.rpc.HistoryProto.ListTablesReply;
 import io.pika.core.rpc.HistoryProto.ListTablesRequest;
 import io.pika.core.rpc.HistoryProto.PutDescriptorRequest;
+import io.pika.core.rpc.HistoryProto.Uploaded;
+import io.pika.core.rpc.HistoryProto.UploadedRequest;
 import io.pika.core.rpc.HistoryProto.Window;
 import io.pika.core.rpc.HistoryProto.WindowRequest;
 import io.pika.core.rpc.TableHistoryGrpc;
@@ -18,6 +21,7 @@ import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.task.Descriptors;
 import io.pika.manager.task.NodeChannels;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** The manager's calls to storage servers. They block, and throw {@link io.grpc.StatusRuntimeException}. */
@@ -55,6 +59,23 @@ public final class StorageCalls {
     return HistoryProto.TableDescriptor.newBuilder()
         .setVersion(cluster.eras().of(snapshot.version()) * VERSIONS_PER_ERA_MS + snapshot.version())
         .setContent(Descriptors.of(cluster.clusterId(), snapshot).toByteString()).build();
+  }
+
+  /** What the table's owner has uploaded, without the version of its descriptor. */
+  public Uploaded uploaded(TableRecord table) {
+    return stub(owner(table), QUERY_TIMEOUT)
+        .getUploaded(UploadedRequest.newBuilder().setTable(table.id()).build());
+  }
+
+  public Uploaded uploadedWithDescriptor(TableRecord table) {
+    return stub(owner(table), QUERY_TIMEOUT)
+        .getUploaded(UploadedRequest.newBuilder().setTable(table.id()).setWithDescriptor(true).build());
+  }
+
+  /** A table of another cluster, as far as its objects have arrived in a replicated bucket. */
+  public Optional<BucketTable> arrived(String prefix) {
+    return stub(anyServer(), WORK_TIMEOUT).listTables(ListTablesRequest.newBuilder().setOnly(prefix).build())
+        .getTablesList().stream().findFirst();
   }
 
   ListTablesReply listTables(String after) {

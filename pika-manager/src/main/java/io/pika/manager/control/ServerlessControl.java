@@ -15,6 +15,7 @@ import io.pika.manager.plan.serverless.ComputePlanner;
 import io.pika.manager.plan.serverless.IdleTenants;
 import io.pika.manager.plan.serverless.LayoutPlanner;
 import io.pika.manager.plan.serverless.NodeStatus;
+import io.pika.manager.plan.serverless.ServerBalancer;
 import io.pika.manager.plan.serverless.SharingOptions;
 import io.pika.manager.plan.serverless.StoragePlanner;
 import io.pika.manager.plan.serverless.WalMode;
@@ -54,6 +55,7 @@ public final class ServerlessControl {
   private final ComputePlanner compute;
   private final WalPlanner wal;
   private final StoragePlanner storage;
+  private final ServerBalancer balancer;
   private final PoolSizer sizer;
   private final IdleTenants idleTenants;
   private final LongAdder evictions = new LongAdder();
@@ -95,6 +97,7 @@ public final class ServerlessControl {
     this.compute = new ComputePlanner(state, this::status, options.sharing());
     this.wal = new WalPlanner(state, this::status);
     this.storage = new StoragePlanner(state, this::status);
+    this.balancer = new ServerBalancer(state, this::status);
     this.computeReports = new ComputeReports(state, compute::healthyPool, detector::nowMs);
     this.layouts = new LayoutControl(state, this::status);
     this.idleTenants = new IdleTenants(state, this::status);
@@ -151,6 +154,11 @@ public final class ServerlessControl {
     return layouts;
   }
 
+  /** By WAL group that the node leads, the node that should lead it instead. */
+  public Map<Integer, Integer> walTransfersOf(int node) {
+    return balancer.transfersOf(node);
+  }
+
   public NodeStatus status(int node) {
     return detector.status(state, node);
   }
@@ -197,8 +205,9 @@ public final class ServerlessControl {
     steps.forEach(layouts::noteFailure);
     steps.forEach(this::log);
     computeReports.forgetEndedAssignments();
-    wal.plan(options.walGroups(), options.walMode()).ifPresent(steps::add);
-    steps.addAll(storage.plan());
+    List<Request> repairs = new ArrayList<>(storage.plan());
+    wal.plan(options.walGroups(), options.walMode()).ifPresent(repairs::addFirst);
+    steps.addAll(repairs.isEmpty() ? balancer.plan(nowMs) : repairs);
     steps.addAll(storage.expiries());
     steps.addAll(sizer.surplus(compute.idle()));
     steps.addAll(evictIdleTenants());

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -59,7 +60,7 @@ public final class Recorder implements AutoCloseable {
   private @Nullable Thread thread;
   private final AlertBook book = new AlertBook();
   private volatile List<AlertBook.Standing> alerts = List.of();
-  private volatile Function<Term, List<Alert>> backupAlerts = _ -> List.of();
+  private final List<Function<Term, List<Alert>>> alertSources = new CopyOnWriteArrayList<>();
   private volatile @Nullable DiskAlerts diskAlerts;
   private @Nullable Term lookedAt;
   private @Nullable Look last;
@@ -73,8 +74,9 @@ public final class Recorder implements AutoCloseable {
     this.occurrences = new Occurrences(disk);
   }
 
-  public void watchBackup(Function<Term, List<Alert>> source) {
-    backupAlerts = source;
+  /** Adds a source of alerts, which is asked once a second and must not block. */
+  public void watch(Function<Term, List<Alert>> source) {
+    alertSources.add(source);
   }
 
   public void watchDisk(DiskProbe probe) {
@@ -138,7 +140,7 @@ public final class Recorder implements AutoCloseable {
     found.addAll(ServerlessAlerts.of(term.state(), ServerlessStatus.of(term)));
     found.addAll(MetadataAlerts.of(term.state()));
     found.addAll(term.metering().alerts().list());
-    found.addAll(backupAlerts.apply(term));
+    alertSources.forEach(source -> found.addAll(source.apply(term)));
     List<AlertBook.Standing> after = book.next(found, now);
     differ(after, before)
         .forEach(each -> occurrences.add(occurrence(each, Occurrence.Kind.ALERT_BEGAN), now));

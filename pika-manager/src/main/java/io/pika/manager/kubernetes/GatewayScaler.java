@@ -32,7 +32,7 @@ final class GatewayScaler {
     this.api = api;
   }
 
-  void run() throws InterruptedException {
+  void run(Runnable progressed) throws InterruptedException {
     while (!term.controller().isStopped()) {
       List<NodeRecord> alive = new ArrayList<>();
       for (NodeRecord node : term.state().nodes().stream().filter(this::isGatewayPod).toList()) {
@@ -43,6 +43,7 @@ final class GatewayScaler {
         }
       }
       scale(alive.stream().filter(node -> term.serverless().status(node.id()).isReady()).toList());
+      progressed.run();
       Thread.sleep(INTERVAL);
     }
   }

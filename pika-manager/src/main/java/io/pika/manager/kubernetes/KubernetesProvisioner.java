@@ -2,8 +2,10 @@ package io.pika.manager.kubernetes;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.micrometer.core.instrument.Gauge;
 import io.pika.core.settings.Settings;
 import io.pika.manager.control.Term;
+import io.pika.manager.plan.Alert;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.rest.InProcessApi;
 import io.pika.manager.rest.RestServer;
@@ -38,6 +40,7 @@ public final class KubernetesProvisioner implements Provisioner {
   private final Semaphore changes = new Semaphore(0);
   /** Names of removed nodes whose pods are not deleted yet. */
   private final Set<String> removed = ConcurrentHashMap.newKeySet();
+  private final LoopHealth health = new LoopHealth(System::nanoTime);
   private volatile List<Pool> pools = List.of();
   private volatile String error = "";
 
@@ -51,6 +54,9 @@ public final class KubernetesProvisioner implements Provisioner {
 
   /** Call once, on the thread that closes this provisioner. */
   public void start(Supplier<@Nullable Term> terms, RestServer rest) {
+    rest.readyUnless(health::problems);
+    rest.export(registry -> Gauge.builder("pika_kubernetes_failing_loops", () -> health.problems().size())
+        .description("Kubernetes control loops that have made no progress for 20 s").register(registry));
     for (Loop loop : Loop.values()) {
       // Not virtual: loading the client's classes would pin the carrier threads that answer heartbeats.
       threads.add(
@@ -64,6 +70,8 @@ public final class KubernetesProvisioner implements Provisioner {
         Term term = terms.get();
         if (term != null) {
           run(loop, term, new InProcessApi(rest, term, "kubernetes"));
+        } else {
+          health.stopped(loop.name());
         }
         Thread.sleep(STANDBY_POLL);
       }
@@ -73,26 +81,32 @@ public final class KubernetesProvisioner implements Provisioner {
   }
 
   private void run(Loop loop, Term term, InProcessApi api) throws InterruptedException {
+    Runnable progressed = () -> health.progressed(loop.name());
+    health.starting(loop.name());
     try {
       switch (loop) {
-        case POOL -> runPool(term);
-        case GATEWAYS -> new GatewayScaler(release, new GatewaySizer(settings), term, api).run();
-        case TENANTS -> new ResourceController(release.client(), ResourceKind.TENANT, api).run(term);
-        case TABLES -> new ResourceController(release.client(), ResourceKind.TABLE, api).run(term);
+        case POOL -> runPool(term, progressed);
+        case GATEWAYS -> new GatewayScaler(release, new GatewaySizer(settings), term, api).run(progressed);
+        case TENANTS ->
+          new ResourceController(release.client(), ResourceKind.TENANT, api).run(term, progressed);
+        case TABLES ->
+          new ResourceController(release.client(), ResourceKind.TABLE, api).run(term, progressed);
       }
     } catch (KubernetesClientException failure) {
+      health.failed(loop.name(), Release.describe(failure));
       if (loop == Loop.POOL) {
         error = "cannot watch compute pods: " + Release.describe(failure);
       }
       Thread.sleep(RESTART_DELAY);
       LOG.warn("restarting the Kubernetes loop {}: {}", loop, Release.describe(failure));
-    } catch (RuntimeException bug) {
+    } catch (RuntimeException | LinkageError bug) {
+      health.failed(loop.name(), bug.toString());
       Thread.sleep(RESTART_DELAY);
       LOG.error("restarting the Kubernetes loop {}", loop, bug);
     }
   }
 
-  private void runPool(Term term) throws InterruptedException {
+  private void runPool(Term term, Runnable progressed) throws InterruptedException {
     var pool = new PodPool(pods);
     try (var cache = new WatchCache<Pod>(release.client().pods().withLabels(release.labelsOf("compute")),
         (_, _) -> changes.release())) {
@@ -110,11 +124,21 @@ public final class KubernetesProvisioner implements Provisioner {
               TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
           error = pool.error();
         }
+        if (cache.isCurrent()) {
+          progressed.run();
+        }
         if (changes.tryAcquire(POOL_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
           changes.drainPermits();
         }
       }
     }
+  }
+
+  public List<Alert> alerts() {
+    return health.problems().stream().limit(1).map(problem -> new Alert(Alert.Code.KUBERNETES_LOOP_FAILING,
+        problem,
+        "check the manager's CPU, its RBAC rights and the API server; until then pods and resources may not be managed",
+        0, Alert.NO_TABLE)).toList();
   }
 
   @Override

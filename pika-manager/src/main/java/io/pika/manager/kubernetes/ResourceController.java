@@ -33,7 +33,7 @@ final class ResourceController {
     this.api = api;
   }
 
-  void run(Term term) throws InterruptedException {
+  void run(Term term, Runnable progressed) throws InterruptedException {
     try (var cache = new WatchCache<GenericKubernetesResource>(
         client.genericKubernetesResources(kind.definition()),
         this::changed)) {
@@ -43,6 +43,9 @@ final class ResourceController {
           .forEach(each -> owners.put(each.target(), each.name()));
       while (!term.controller().isStopped()) {
         Optional<String> next = cache.isCurrent() ? queue.poll() : Optional.empty();
+        if (cache.isCurrent()) {
+          progressed.run();
+        }
         if (next.isPresent()) {
           reconcile(next.get());
         } else {

@@ -24,10 +24,22 @@ public final class StorageObjects implements ManagerObjects {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Supplier<Channel> server;
+  /** Empty for this cluster. */
+  private final String cluster;
 
   /** The supplier is asked for each call, and throws a StatusRuntimeException if there is no server. */
   public StorageObjects(Supplier<Channel> server) {
+    this(server, "");
+  }
+
+  private StorageObjects(Supplier<Channel> server, String cluster) {
     this.server = server;
+    this.cluster = cluster;
+  }
+
+  /** A view whose reads and listings are of another cluster's objects in the same store. */
+  public StorageObjects readingFrom(String otherCluster) {
+    return new StorageObjects(server, otherCluster);
   }
 
   /** Through any live storage server. */
@@ -50,14 +62,16 @@ public final class StorageObjects implements ManagerObjects {
 
   @Override
   public Optional<byte[]> get(String name) throws IOException {
-    GetObjectReply reply = call(stub -> stub.get(ObjectRequest.newBuilder().setName(name).build()));
+    GetObjectReply reply = call(
+        stub -> stub.get(ObjectRequest.newBuilder().setCluster(cluster).setName(name).build()));
     return reply.hasContent() ? Optional.of(reply.getContent().toByteArray()) : Optional.empty();
   }
 
   @Override
   public List<String> list(String prefix, String after, int limit) throws IOException {
     return call(stub -> stub
-        .list(ListObjectsRequest.newBuilder().setPrefix(prefix).setAfter(after).setLimit(limit).build()))
+        .list(ListObjectsRequest.newBuilder().setCluster(cluster).setPrefix(prefix).setAfter(after)
+            .setLimit(limit).build()))
         .getNamesList();
   }
 

@@ -52,7 +52,12 @@ public record Alert(Code code, String text, String hint, int node, int table, in
     DESCRIPTOR_OUTDATED(Severity.WARNING, 120_000),
     METADATA_BACKUP_FAILING(Severity.WARNING, 120_000),
     MANAGER_DISK_FAILING(Severity.ERROR, 0),
-    WAKE_FAILED(Severity.ERROR, 0);
+    WAKE_FAILED(Severity.ERROR, 0),
+    WAL_SAME_MACHINE(Severity.WARNING, 60_000),
+    BUCKET_KEEPS_VERSIONS(Severity.WARNING, 0),
+    KUBERNETES_LOOP_FAILING(Severity.ERROR, 0),
+    STANDBY_LAGGING(Severity.WARNING, 300_000),
+    FORMER_PRIMARY_RUNNING(Severity.ERROR, 0);
 
     private final Severity severity;
     private final long patienceMs;

@@ -27,6 +27,7 @@ import io.pika.manager.rest.cluster.ClusterApi;
 import io.pika.manager.rest.cluster.ManagerProcess;
 import io.pika.manager.rest.cluster.RegionsApi;
 import io.pika.manager.rest.cluster.RevisionsApi;
+import io.pika.manager.rest.cluster.StandbyApi;
 import io.pika.manager.rest.cluster.UpgradeApi;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
@@ -56,6 +57,7 @@ import io.pika.manager.rest.tenant.EncryptionApi;
 import io.pika.manager.rest.tenant.TenantsApi;
 import io.pika.manager.rest.tenant.UsageApi;
 import io.pika.manager.rest.view.Views;
+import io.pika.manager.standby.StandbyRounds;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.task.NodeChannels;
 import java.security.SecureRandom;
@@ -87,8 +89,10 @@ public final class RestServer implements AutoCloseable {
   private final HistoryApi history;
   private final EventsApi events;
   private final TenantGate tenants;
+  private final StandbyRounds standbyRounds;
   private final List<Route> routes;
   private final Javalin server;
+  private volatile Supplier<List<String>> problems = List::of;
 
   /**
    * Where it listens, and what it is made of.
@@ -124,6 +128,8 @@ public final class RestServer implements AutoCloseable {
     this.history = new HistoryApi(recorder, nowMs);
     this.events = new EventsApi(terms, history);
     this.tenants = new TenantGate(random, nowMs);
+    this.standbyRounds = new StandbyRounds(terms, channels, nowMs);
+    metrics.add(standbyRounds);
     this.routes = List.copyOf(table(options, channels, random));
     this.server = Javalin.create(config -> configure(config, options));
     server.start();
@@ -152,6 +158,7 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new EncryptionApi().routes());
     all.addAll(new RevisionsApi().routes());
     all.addAll(new RegionsApi().routes());
+    all.addAll(new StandbyApi(standbyRounds, nowMs).routes());
     all.addAll(new UsersApi(passwords).routes());
     all.addAll(new FailoverApi().routes());
     all.addAll(new VerificationApi(nowMs).routes());
@@ -280,6 +287,11 @@ public final class RestServer implements AutoCloseable {
 
   /** That it does its work: leads, or stands by for another one that does. */
   private void ready(Context context) {
+    // The causes can name accounts and addresses, and this route needs no token.
+    if (!problems.get().isEmpty()) {
+      Call.write(context, 503, Call.object().put("status", "control loops failing"));
+      return;
+    }
     boolean leading = terms.get() != null;
     String leader = leading ? "" : standby.leader();
     ObjectNode json = Call.object().put("status",
@@ -338,6 +350,16 @@ public final class RestServer implements AutoCloseable {
 
   List<Route> routes() {
     return routes;
+  }
+
+  /** The caller runs them. */
+  public StandbyRounds standbyRounds() {
+    return standbyRounds;
+  }
+
+  /** The manager is not ready while the list has entries. */
+  public void readyUnless(Supplier<List<String>> current) {
+    problems = current;
   }
 
   /** Adds meters to the metrics page. */

@@ -225,6 +225,7 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
         .addAllCompare(
             isTrusted(term, request.getNodeId()) ? term.reports().comparisons().orders() : List.of())
         .setWaitFor(term.blocker(request))
+        .putAllWalTransfers(term.serverless().walTransfersOf(request.getNodeId()))
         .build();
   }
 

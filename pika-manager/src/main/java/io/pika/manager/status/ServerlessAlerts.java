@@ -1,5 +1,6 @@
 package io.pika.manager.status;
 
+import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.TableTiering;
 import io.pika.core.rpc.TableUpload;
 import io.pika.manager.plan.Alert;
@@ -9,12 +10,16 @@ import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Alerts about the pool, the WAL, uploads and wakes. A suspended table is healthy. */
 public final class ServerlessAlerts {
   private static final long MAX_UPLOAD_LAG_MS = 120_000;
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|[0:]+:1");
 
   private final StateView state;
   private final ServerlessStatus status;
@@ -39,6 +44,25 @@ public final class ServerlessAlerts {
     status.wakeErrors().forEach((table, error) -> checks.addForTable(Code.WAKE_FAILED, table,
         "cannot wake: " + error, "fix the cause, then check with pika table wake"));
     return List.copyOf(checks.alerts);
+  }
+
+  /** Servers on loopback without a host label are a local cluster, where this is expected. */
+  public static List<Alert> ofSharedMachines(StateView state) {
+    for (WalGroup group : state.config().walGroups()) {
+      List<String> machines = group.members().stream().flatMap(id -> Stream.ofNullable(state.node(id)))
+          .map(node -> node.info().machine()).filter(machine -> !LOOPBACK.matcher(machine).matches())
+          .toList();
+      for (String machine : machines) {
+        if (Collections.frequency(machines, machine) > 1) {
+          return List.of(new Alert(Code.WAL_SAME_MACHINE,
+              "most members of WAL group " + group.id() + " run on " + machine
+                  + ", so its failure would stop their tables and could lose acknowledged writes",
+              "run the WAL servers on three machines; for a trial, set wal-allow-same-machine", 0,
+              Alert.NO_TABLE));
+        }
+      }
+    }
+    return List.of();
   }
 
   private void checkPool() {
@@ -83,7 +107,11 @@ public final class ServerlessAlerts {
           node, Alert.NO_TABLE));
       return; // its lag and its tables' errors have the same cause
     }
-    if (server.uploadLagMs() > MAX_UPLOAD_LAG_MS) {
+    if (!server.report().getWarning().isEmpty()) {
+      alerts.add(new Alert(Code.BUCKET_KEEPS_VERSIONS, server.report().getWarning(),
+          "add the lifecycle rule from docs/s3.md, or suspend versioning", node, Alert.NO_TABLE));
+    }
+    if (server.uploadOverdueMs() > MAX_UPLOAD_LAG_MS) {
       alerts.add(new Alert(Code.UPLOAD_LAGGING,
           "uploads of " + name + " are " + server.uploadLagMs() / 1000 + " s behind",
           "check its load and the object store; writes continue up to wal-table-limit", node,

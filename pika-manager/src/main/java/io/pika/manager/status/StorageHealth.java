@@ -19,4 +19,10 @@ public record StorageHealth(NodeInfo node, StorageStatus report, int tables) {
   public long uploadLagMs() {
     return report.getTablesList().stream().mapToLong(TableUpload::getLagMs).max().orElse(0);
   }
+
+  /** The same, without the time for which small uploads are put off on purpose. */
+  public long uploadOverdueMs() {
+    return report.getTablesList().stream().mapToLong(table -> table.getLagMs() - table.getDeferredMs()).max()
+        .orElse(0);
+  }
 }

@@ -14,6 +14,7 @@ import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.ReadConsistency;
+import io.pika.core.model.RegionRole;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.Serverless.Phase;
@@ -106,6 +107,10 @@ final class Records {
     if (!config.objectStoreId().isEmpty()) {
       json.put("objectStore", config.objectStoreId());
     }
+    if (!config.role().equals(RegionRole.NONE)) {
+      json.put("role", config.role().kind().word()).put("source", config.role().source()).put("roleSince",
+          config.role().sinceMs());
+    }
     for (WalGroup group : config.walGroups()) {
       ObjectNode entry = json.withArrayProperty("wal").addObject().put("id", group.id());
       group.founders().forEach(entry.putArray("founders")::add);
@@ -131,7 +136,9 @@ final class Records {
                 group.path("firstNewTable").asInt(0))))
             .toList(),
         json.path("keyEpoch").asLong(0), DeploymentRecords.regions(json),
-        json.path("objectStore").asString(""));
+        json.path("objectStore").asString(""),
+        new RegionRole(RegionRole.Kind.of(json.path("role").asString("")), json.path("source").asString(""),
+            json.path("roleSince").asLong(0)));
   }
 
   static Bytes write(Counters counters) {

@@ -50,7 +50,8 @@ public final class StorageUpkeep implements Workers.Work<Boolean> {
 
   @Override
   public Set<Boolean> due(Term term) {
-    return term.state().config().featureLevel() >= FeatureLevel.SAFEGUARDS ? Set.of(true) : Set.of();
+    return term.state().config().featureLevel() >= FeatureLevel.SAFEGUARDS
+        && !term.state().config().role().isReadOnly() ? Set.of(true) : Set.of();
   }
 
   @Override

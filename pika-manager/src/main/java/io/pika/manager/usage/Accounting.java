@@ -91,7 +91,8 @@ final class Accounting {
     for (TableTraffic traffic : batch.getTrafficList()) {
       add(update, traffic.getTable(),
           UsageSums.newBuilder().setRequestUnits(traffic.getRequestUnits())
-              .setEgressBytes(traffic.getEgressBytes()),
+              .setEgressBytes(traffic.getEgressBytes())
+              .setStoreWrites(traffic.getStoreWrites()).setStoreReads(traffic.getStoreReads()),
           Math.min(nowMs, batch.getHour() * Periods.HOUR_MS));
       if (batch.getHour() == Periods.hour(nowMs)) {
         addCompute(update, traffic.getTable(), nowMs);

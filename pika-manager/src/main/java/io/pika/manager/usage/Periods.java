@@ -58,6 +58,8 @@ final class Periods {
   static UsageSums add(UsageSums left, UsageSums right) {
     return UsageSums.newBuilder().setRequestUnits(left.getRequestUnits() + right.getRequestUnits())
         .setEgressBytes(left.getEgressBytes() + right.getEgressBytes())
+        .setStoreWrites(left.getStoreWrites() + right.getStoreWrites())
+        .setStoreReads(left.getStoreReads() + right.getStoreReads())
         .setComputeMs(left.getComputeMs() + right.getComputeMs())
         .setCapacityUnitMs(left.getCapacityUnitMs() + right.getCapacityUnitMs())
         .setFreeCost(left.getFreeCost() + right.getFreeCost())

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 
 /** The rows of one query, oldest first. They are packed, because as objects they would take several times the memory. For one thread. */
 public final class UsageReport implements Iterable<HourlyUsage.Row>, AutoCloseable {
-  /** Seven varints. */
-  private static final int MAX_ROW_BYTES = 70;
+  /** Nine varints. */
+  private static final int MAX_ROW_BYTES = 90;
   /** An hour's buffer and its place in the map. */
   private static final int HOUR_BYTES = 128;
 
@@ -40,7 +40,8 @@ public final class UsageReport implements Iterable<HourlyUsage.Row>, AutoCloseab
     // Reversed, the trailing zero bits of a round double cost nothing.
     for (long number : new long[]{labels.size() - 1, used.requestUnits(), used.computeMs(),
         Long.reverse(Double.doubleToRawLongBits(used.storedByteHours())), used.egressBytes(),
-        Long.reverse(Double.doubleToRawLongBits(used.freeCost())), used.capacityUnitMs()}) {
+        Long.reverse(Double.doubleToRawLongBits(used.freeCost())), used.capacityUnitMs(), used.storeWrites(),
+        used.storeReads()}) {
       putVarint(rows, number);
     }
     size++;
@@ -115,7 +116,8 @@ public final class UsageReport implements Iterable<HourlyUsage.Row>, AutoCloseab
         return new HourlyUsage.Row(Instant.ofEpochMilli(hour * Periods.HOUR_MS), label.tenant(),
             label.table(),
             new Amounts(varint(rows), varint(rows), Double.longBitsToDouble(Long.reverse(varint(rows))),
-                varint(rows), Double.longBitsToDouble(Long.reverse(varint(rows))), varint(rows)));
+                varint(rows), Double.longBitsToDouble(Long.reverse(varint(rows))), varint(rows), varint(rows),
+                varint(rows)));
       }
     };
   }

@@ -25,6 +25,11 @@ public final class UsageSettings {
   public static final Setting<String> EGRESS_PRICE = price("price-egress-gb", "0.05",
       "Price of sending 1 GiB to clients.");
 
+  public static final Setting<String> STORE_WRITE_PRICE = price("price-million-store-writes", "5.00",
+      "What the object store charges for one million PUT and LIST requests. Shown with the usage, and not billed.");
+  public static final Setting<String> STORE_READ_PRICE = price("price-million-store-reads", "0.40",
+      "What the object store charges for one million GET requests.");
+
   private UsageSettings() {}
 
   private static Setting<String> price(String name, String defaultValue, String doc) {
@@ -34,14 +39,15 @@ public final class UsageSettings {
 
   public static Metering.Options defaults() {
     return read(Settings.of(SettingsSpec.of("pika-manager", INTERVAL, RETENTION, BASELINE, REQUEST_PRICE,
-        COMPUTE_PRICE, STORAGE_PRICE, EGRESS_PRICE)));
+        COMPUTE_PRICE, STORAGE_PRICE, EGRESS_PRICE, STORE_WRITE_PRICE, STORE_READ_PRICE)));
   }
 
   public static Metering.Options read(Settings settings) {
     ToDoubleFunction<Setting<String>> price = setting -> Double.parseDouble(settings.get(setting));
     return new Metering.Options(settings.get(INTERVAL), settings.get(RETENTION), settings.get(BASELINE),
         new Prices(price.applyAsDouble(REQUEST_PRICE), price.applyAsDouble(COMPUTE_PRICE),
-            price.applyAsDouble(STORAGE_PRICE), price.applyAsDouble(EGRESS_PRICE)),
+            price.applyAsDouble(STORAGE_PRICE), price.applyAsDouble(EGRESS_PRICE),
+            price.applyAsDouble(STORE_WRITE_PRICE), price.applyAsDouble(STORE_READ_PRICE)),
         Runtime.getRuntime().maxMemory() / 16);
   }
 }

@@ -233,6 +233,17 @@ final class LayoutTest {
   }
 
   @Test
+  void aSlowSpareTakesOverColdFromAStoppingWriter() throws Exception {
+    sim.fillPool(1);
+    sim.node(FIRST).stopping = true;
+
+    sim.run(14_000);
+
+    assertThat(writers()).containsExactly(5);
+    assertThat(sim.phase(shop)).isEqualTo(Phase.ACTIVE);
+  }
+
+  @Test
   void wakesFallBackToAnotherRevisionAndARolloutMovesFourTablesAtATime() throws Exception {
     sim.accepted(new DeploymentRequest.AddRevision(new Rollout.Revision("v2", "")));
     sim.accepted(new DeploymentRequest.RollOut(new Rollout.Rule("v2", 100, "", "")));

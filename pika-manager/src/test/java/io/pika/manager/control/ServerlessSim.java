@@ -66,6 +66,8 @@ final class ServerlessSim implements AutoCloseable {
   /** Built from the feed alone, as on a node. */
   final Topology topology = new Topology();
   final EmbeddedMetadataStore store;
+  /** By WAL group, the member that a transfer has made its leader. */
+  final Map<Integer, Integer> transferees = new TreeMap<>();
   boolean raftReconfigures = true;
   boolean reportsVoters = true;
   /** Takes effect when the manager restarts. */
@@ -400,9 +402,12 @@ final class ServerlessSim implements AutoCloseable {
       List<Integer> running = running(ids);
       if (running.contains(id)) {
         heartbeat.addWalGroupsBuilder().setGroup(group).addAllVoters(reportsVoters ? ids : List.of())
-            .setLeader(running.size() >= 2 && running.getFirst() == id);
+            .setLeader(running.size() >= 2 && id == running.stream()
+                .filter(member -> member.equals(transferees.get(group))).findFirst()
+                .orElse(running.getFirst()));
       }
     });
+    transferees.putAll(term.serverless().walTransfersOf(id));
     term.attends(id, node.process, node);
     term.heard(id, heartbeat.build());
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.RegionRole;
 import io.pika.core.model.Regions;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.WalGroup;
@@ -59,6 +60,14 @@ class DeploymentRecordsTest {
     assertThat(table.historyFromMs()).isEqualTo(20);
     assertThat(Records.write(Records.table(stored))).isEqualTo(stored);
     assertThat(ServerlessCodec.decode(ServerlessCodec.encode(table))).isEqualTo(table);
+  }
+
+  @Test
+  void theRegionRoleStaysReadable() {
+    ClusterConfig config = Records.config(json("{'level':3,'role':'standby','source':'c1','roleSince':7}"));
+    assertThat(config.role()).isEqualTo(new RegionRole(RegionRole.Kind.STANDBY, "c1", 7));
+    assertThat(Records.config(Records.write(config))).isEqualTo(config);
+    assertThat(ServerlessCodec.decode(ServerlessCodec.encode(config))).isEqualTo(config);
   }
 
   @Test

@@ -31,7 +31,7 @@ class ReportMemoryTest {
   @Test
   void theLargestReportTakesHalfOfItsMemoryAndKeepsItsValues() {
     UsageReport report = new UsageReport();
-    Amounts used = new Amounts(1_000_000, 3_600_000, 1e12 / 7, 1L << 30, 0, 3_600_000);
+    Amounts used = new Amounts(1_000_000, 3_600_000, 1e12 / 7, 1L << 30, 0, 3_600_000, 40, 12);
     for (int row = 0; row < HourlyUsage.MAX_ROWS; row++) {
       report.add(row % 40, new UsageReport.Label("acme", "table" + row / 40), used);
     }

@@ -39,8 +39,11 @@ public final class LayoutPlanner {
   /** The hot set is only a hint, so the handover continues without it. */
   private static final long SAVE_TIMEOUT_MS = 2_000;
   private static final long WARM_TIMEOUT_MS = 120_000;
-  /** Leaves a stopping node time to suspend the table instead. */
-  private static final long SHUTDOWN_WARM_TIMEOUT_MS = 3_000;
+  /**
+   * A stopping node serves while its successor warms up, for half of the default shutdown-timeout. The successor then takes over cold,
+   * because replacing it would need a new process.
+   */
+  private static final long SHUTDOWN_WARM_TIMEOUT_MS = 10_000;
   private static final long DEPARTURE_TIMEOUT_MS = 300_000;
 
   private final StateView state;
@@ -125,9 +128,9 @@ public final class LayoutPlanner {
       add(table, new LayoutStep.Unassign(targets.getFirst(), ""));
     } else if (handover.stage() == Handover.Stage.SAVING && ageMs > SAVE_TIMEOUT_MS) {
       handover.awaited().forEach(source -> add(table, new LayoutStep.Prepared(handover.id(), source)));
-    } else if (ageMs > (cause.equals(Optional.of(Cause.SHUTDOWN))
-        ? SHUTDOWN_WARM_TIMEOUT_MS
-        : WARM_TIMEOUT_MS)) {
+    } else if (ageMs > SHUTDOWN_WARM_TIMEOUT_MS && cause.equals(Optional.of(Cause.SHUTDOWN))) {
+      handover.awaited().forEach(target -> add(table, new LayoutStep.Prepared(handover.id(), target)));
+    } else if (ageMs > WARM_TIMEOUT_MS) {
       add(table, new LayoutStep.Unassign(targets.getFirst(), "the target did not prewarm in time"));
     }
   }

@@ -1,6 +1,7 @@
 package io.pika.manager.plan.serverless;
 
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.Serverless;
 import io.pika.core.model.StorageRanking;
 import io.pika.core.model.TableState;
 import io.pika.core.model.WalGroup;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -25,6 +27,8 @@ import java.util.function.IntFunction;
 /** Assigns tables to storage servers. A takeover copies nothing: the new server reads the object store and the WAL. */
 public final class StoragePlanner {
   private static final int TABLES_PER_PASS = 100;
+  private static final int MOVES_PER_PASS = 25;
+  private static final int TOLERATED_TABLES = 4;
   /** The limit of StorageStatus.tables. */
   private static final int MAX_REPORTED_TABLES = 100;
 
@@ -83,6 +87,35 @@ public final class StoragePlanner {
       steps.add(new Request.AssignStorage(table, target));
     }
     return steps;
+  }
+
+  /**
+   * Moves some awake tables from the server with the most to the one with the fewest. Suspended tables cause no work, and a move would
+   * cost them requests.
+   */
+  List<Request.AssignStorage> rebalance() {
+    SortedMap<Integer, List<Integer>> awake = new TreeMap<>();
+    loads().keySet().stream().filter(this::isHealthy).forEach(node -> awake.put(node, new ArrayList<>()));
+    if (awake.size() < 2) {
+      return List.of();
+    }
+    for (TableRecord table : state.serverless().assigned()) {
+      List<Integer> tables = awake.get(table.asServerless().storage().node());
+      if (tables != null && table.state() == TableState.READY
+          && table.asServerless().phase() == Serverless.Phase.ACTIVE) {
+        tables.add(table.id());
+      }
+    }
+    Comparator<Map.Entry<Integer, List<Integer>>> byCount = Comparator
+        .comparingInt(each -> each.getValue().size());
+    List<Integer> most = Collections.max(awake.entrySet(), byCount).getValue();
+    Map.Entry<Integer, List<Integer>> fewest = Collections.min(awake.entrySet(), byCount);
+    int difference = most.size() - fewest.getValue().size();
+    // Tables wake and suspend all the time, so small differences are left alone.
+    return difference <= Math.max(TOLERATED_TABLES, most.size() / 5)
+        ? List.of()
+        : most.stream().limit(Math.min(MOVES_PER_PASS, difference / 2))
+            .map(table -> new Request.AssignStorage(table, fewest.getKey())).toList();
   }
 
   /** Grants the requests of servers that have to expire history in a full object store. */

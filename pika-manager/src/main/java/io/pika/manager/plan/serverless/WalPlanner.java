@@ -7,10 +7,10 @@ import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.Request;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 public final class WalPlanner {
   /** Members report at different moments, so under load their indexes never match exactly. */
   private static final long MAX_LAG_ENTRIES = 1000;
+
+  private static final int MAX_GROUPS = 64;
 
   private final StateView state;
   private final IntFunction<NodeStatus> statuses;
@@ -33,7 +35,7 @@ public final class WalPlanner {
   /** At most one step, so that each choice sees the load of the previous one. Groups are never deleted. */
   public Optional<Request.PutWalGroup> plan(int wantedGroups, WalMode mode) {
     List<WalGroup> groups = state.config().walGroups();
-    if (groups.size() < wantedGroups && candidates().count() >= mode.members()) {
+    if (groups.size() < groupCount(wantedGroups, mode) && candidates().count() >= mode.members()) {
       List<Integer> members = new ArrayList<>();
       for (int i = 0; i < mode.members(); i++) {
         choose(members).ifPresent(members::add);
@@ -44,6 +46,13 @@ public final class WalPlanner {
     }
     return groups.stream().flatMap(group -> repair(group).or(() -> grow(group, mode)).stream()).findFirst()
         .map(Request.PutWalGroup::new);
+  }
+
+  /** The setting counts for three servers, and each further server adds its share. */
+  private long groupCount(int setting, WalMode mode) {
+    return mode == WalMode.BLOCK
+        ? setting
+        : Math.clamp(setting * candidates().count() / mode.members(), setting, Math.max(setting, MAX_GROUPS));
   }
 
   private Optional<WalGroup> repair(WalGroup group) {
@@ -95,19 +104,26 @@ public final class WalPlanner {
         || contact == NodeStatus.Contact.REPLACED;
   }
 
-  private Stream<NodeRecord> candidates() {
+  Stream<NodeRecord> candidates() {
     return state.nodes().stream()
         .filter(node -> node.has(NodeRole.WAL) && node.stays() && statuses.apply(node.id()).isReady());
   }
 
-  /** Prefers a zone that the members are not in, then the node with the fewest groups. */
+  /** Prefers a machine and a zone that the members are not in, then the node with the fewest groups. */
   private Optional<Integer> choose(List<Integer> members) {
-    List<String> zones = state.nodes().stream().filter(node -> members.contains(node.id()))
-        .map(node -> node.info().zone()).toList();
     return candidates().filter(node -> !members.contains(node.id()))
-        .min(Comparator.comparingInt((NodeRecord node) -> Collections.frequency(zones, node.info().zone()))
+        .min(Comparator.comparingLong((NodeRecord node) -> closeness(node, members))
             .thenComparingLong(node -> groupsOf(node.id()).count()))
         .map(NodeRecord::id);
+  }
+
+  /** How many of the members could fail together with the node. Sharing a machine outweighs sharing the zone with all. */
+  long closeness(NodeRecord node, List<Integer> members) {
+    return state.nodes().stream().filter(other -> members.contains(other.id())).map(NodeRecord::info)
+        .mapToLong(other -> !other.zone().equals(node.info().zone())
+            ? 0
+            : other.machine().equals(node.info().machine()) ? members.size() + 1 : 1)
+        .sum();
   }
 
   /** The group for a new table: one with a leader if possible, then the one with the fewest tables. */
@@ -154,9 +170,20 @@ public final class WalPlanner {
             .orElse(isWalServer && mustLeave(node)));
   }
 
+  /** Whether exactly the group's members vote, and all of them work. */
+  boolean isSettled(WalGroup group) {
+    return !group.recovery().isRunning()
+        && leader(group)
+            .filter(leader -> Set.copyOf(leader.getVotersList()).equals(Set.copyOf(group.members())))
+            .isPresent()
+        && group.members().stream().allMatch(member -> !mustLeave(member) && hasCaughtUp(group, member)
+            && statuses.apply(member).walGroup(group.id()).filter(own -> own.getError().isEmpty())
+                .isPresent());
+  }
+
   private boolean hasCaughtUp(WalGroup group, int node) {
     return leader(group).flatMap(leader -> statuses.apply(node).walGroup(group.id())
-        .filter(own -> own.getTerm() == leader.getTerm()
+        .filter(own -> !own.getCatchingUp() && own.getTerm() == leader.getTerm()
             && own.getAppliedIndex() + MAX_LAG_ENTRIES >= leader.getAppliedIndex()))
         .isPresent();
   }
@@ -165,16 +192,17 @@ public final class WalPlanner {
     List<Integer> voters = leader(group).map(WalGroupStatus::getVotersList).orElse(List.of());
     long working = others(group, node).stream().filter(voters::contains)
         .flatMap(id -> statuses.apply(id).walGroup(group.id()).stream())
-        .filter(status -> status.getLeader() || status.getError().isEmpty()).count();
+        .filter(status -> status.getLeader() || (status.getError().isEmpty() && !status.getCatchingUp()))
+        .count();
     return working > group.members().size() / 2;
   }
 
-  private static List<Integer> others(WalGroup group, int node) {
+  static List<Integer> others(WalGroup group, int node) {
     return group.members().stream().filter(id -> id != node).toList();
   }
 
   /** The leader may be a node that is no longer a member. */
-  private Optional<WalGroupStatus> leader(WalGroup group) {
+  Optional<WalGroupStatus> leader(WalGroup group) {
     return state.nodes().stream().filter(node -> node.has(NodeRole.WAL))
         .flatMap(node -> statuses.apply(node.id()).walGroup(group.id()).stream())
         .filter(status -> status.getLeader() && status.getRecovery() >= group.recovery().number())

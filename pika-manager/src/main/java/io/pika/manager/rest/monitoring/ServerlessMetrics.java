@@ -67,6 +67,9 @@ final class ServerlessMetrics {
         status.storage().stream().mapToLong(StorageHealth::uploadLagBytes).sum());
     gauge("pika_serverless_upload_lag_seconds", "Age of the oldest record that is not uploaded",
         status.storage().stream().mapToLong(StorageHealth::uploadLagMs).max().orElse(0) / 1000.0);
+    gauge("pika_serverless_upload_overdue_seconds",
+        "The same, without the time that small-upload-interval allows",
+        status.storage().stream().mapToLong(StorageHealth::uploadOverdueMs).max().orElse(0) / 1000.0);
     gauge("pika_serverless_object_store_errors", "Storage servers that cannot use the object store",
         status.storage().stream().filter(server -> !server.report().getError().isEmpty()).count());
   }

@@ -41,7 +41,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Hourly usage as JSON and CSV, and a tenant's month. See docs/usage.md. */
 public final class UsageApi {
   private static final Logger LOG = LoggerFactory.getLogger(UsageApi.class);
-  private static final String CSV_HEADER = "hour,tenant,table,request_units,compute_seconds,stored_byte_hours,egress_bytes,cost\r\n";
+  private static final String CSV_HEADER = "hour,tenant,table,request_units,compute_seconds,stored_byte_hours,egress_bytes,cost";
   private static final Instant LATEST = Instant.parse("9999-01-01T00:00:00Z");
 
   private final LongSupplier nowMs;
@@ -87,20 +87,28 @@ public final class UsageApi {
     view.put("requestUnits", used.requestUnits()).put("computeSeconds", used.computeMs() / 1000.0)
         .put("capacityUnitSeconds", used.capacityUnitMs() / 1000.0)
         .put("storedByteHours", Math.round(used.storedByteHours())).put("egressBytes", used.egressBytes())
-        .put("cost", Math.rint(prices.cost(used) * 1e9) / 1e9);
+        .put("cost", Math.rint(prices.cost(used) * 1e9) / 1e9)
+        .put("storeWrites", used.storeWrites()).put("storeReads", used.storeReads())
+        .put("storeCost", Math.rint(prices.storeCost(used) * 1e9) / 1e9);
   }
 
   private void csv(Call call) throws InterruptedException {
     Prices prices = metering(call).options().prices();
+    // Programs that read the file may rely on its number of columns.
+    boolean withStore = call.flag("storeRequests");
     try (UsageReport report = report(call, query(call))) {
       call.answerHeader("Content-Disposition", "attachment; filename=\"usage.csv\"");
       try (Writer out = call.answerText("text/csv; charset=utf-8")) {
-        out.write(CSV_HEADER);
+        out.write(CSV_HEADER + (withStore ? ",store_writes,store_reads,store_cost\r\n" : "\r\n"));
         for (HourlyUsage.Row row : report) {
           Amounts used = row.used();
-          out.write(String.format(Locale.ROOT, "%s,%s,%s,%d,%.3f,%.0f,%d,%.9f\r\n", row.hour(),
+          out.write(String.format(Locale.ROOT, "%s,%s,%s,%d,%.3f,%.0f,%d,%.9f", row.hour(),
               csvText(row.tenant()), csvText(row.table()), used.requestUnits(), used.computeMs() / 1000.0,
               used.storedByteHours(), used.egressBytes(), prices.cost(used)));
+          out.write(withStore
+              ? String.format(Locale.ROOT, ",%d,%d,%.9f\r\n", used.storeWrites(), used.storeReads(),
+                  prices.storeCost(used))
+              : "\r\n");
         }
       }
     } catch (IOException disconnected) {
@@ -165,7 +173,7 @@ public final class UsageApi {
   }
 
   private HourlyUsage.Query query(Call call) {
-    call.allowQuery("tenant", "table", "by", "from", "to");
+    call.allowQuery("tenant", "table", "by", "from", "to", "storeRequests");
     String by = Objects.requireNonNullElse(call.query("by"), "tenant");
     if (!by.equals("tenant") && !by.equals("table")) {
       throw ApiError.badRequest("invalid_parameter", "by must be tenant or table", "");

@@ -1,5 +1,6 @@
 package io.pika.manager.state.request;
 
+import io.pika.core.model.RegionRole;
 import io.pika.core.model.Regions;
 import io.pika.manager.state.cluster.Rollout;
 
@@ -24,6 +25,8 @@ public sealed interface DeploymentRequest extends Request.OfDeployment {
 
   /** The cluster's first marker has been written. Changes nothing if one is recorded. */
   record RecordObjectStore(String id) implements DeploymentRequest {}
+
+  record SetRegionRole(RegionRole role) implements DeploymentRequest {}
 
   /** An operator replaces the store by the one that has this marker. */
   record AcceptObjectStore(String id) implements DeploymentRequest {}

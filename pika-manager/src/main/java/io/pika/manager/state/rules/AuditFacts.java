@@ -5,6 +5,7 @@ import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.ComputeSize;
 import io.pika.core.model.Limits;
+import io.pika.core.model.RegionRole;
 import io.pika.core.model.Scaling;
 import io.pika.core.model.StoredUser;
 import io.pika.core.model.Tenant;
@@ -196,6 +197,9 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
     SortedMap<String, String> facts = new TreeMap<>(
         Map.of("featureLevel", Integer.toString(config.featureLevel()), "region", config.regions().local()));
     facts.put("objectStore", config.objectStoreId());
+    if (!config.role().equals(RegionRole.NONE)) {
+      facts.put("regionRole", (config.role().kind().word() + " " + config.role().source()).strip());
+    }
     config.regions().remotes().forEach(
         (name, remote) -> facts.put("region " + name, remote.gateways() + (remote.tls() ? " over TLS" : "")));
     config.regions().homes().forEach((pattern, region) -> facts.put("home of " + pattern, region));

@@ -58,6 +58,7 @@ final class DeploymentChanges {
           ? put(state.config().withObjectStore(first.id()))
           : put(state.config());
       case DeploymentRequest.AcceptObjectStore accepted -> acceptObjectStore(accepted.id());
+      case DeploymentRequest.SetRegionRole set -> RegionRoles.set(state, set.role());
     };
   }
 

@@ -142,12 +142,16 @@ public final class Exchanges {
     long version = state.nextVersion();
     TableRecord renamed = named(state, restored, old);
     Serverless settings = old.asServerless();
+    // Only a standby recovers in place, and has to know which table it has copied.
+    Lineage origin = Objects.requireNonNull(restored.details().lineage());
     TableRecord current = renamed.withState(TableState.READY, version).withBlocked(old.blocked(), version)
         .withCrossSlot(old.crossSlot(), version)
         .with(restored.asServerless().withSuspendAfter(settings.suspendAfterMs())
             .withRetention(settings.retentionMs())
             .with(settings.scaling().resized(settings.scaling().min(), "")), version)
-        .with(renamed.details().with(old.details().lineage()).with(old.details().readConsistency())
+        .with(renamed.details()
+            .with(origin.kind() == Lineage.Kind.RECOVERY ? origin.expiringAt(0) : old.details().lineage())
+            .with(old.details().readConsistency())
             .with(old.details().compute())
             .with(renamed.details().tenancy().with(old.limits())
                 .withEvictAtBytes(old.details().tenancy().evictAtBytes())));
@@ -159,7 +163,7 @@ public final class Exchanges {
     kept = kept.with(kept.details()
         .with(new Lineage(Lineage.Kind.BRANCH, current.name(), current.id(),
             current.asServerless().storage().prefix(), nowMs,
-            Objects.requireNonNull(restored.details().lineage()).expiresAtMs(), true)));
+            origin.expiresAtMs(), true)));
     // The backup schedule has been copied, and goes on for the name.
     Set<AttachmentKey> schedule = state.attachments(old.id(), AttachmentKind.BACKUP).keySet();
     List<Change> changes = new ArrayList<>();

@@ -87,6 +87,8 @@ final class TaskJobs {
           job.id());
       case Request.DataRestored data -> new Decision.Accepted(
           List.of(new Change.TablePut(withData(state, target(state, job), data))), job.id());
+      case Request.FinishTask _ when RegionRoles.isOvertaken(state, job.task().values()) ->
+        abort(state, job.failed("this cluster is no longer a standby", nowMs), nowMs);
       case Request.FinishTask finish when Exchanges.isExchange(job) ->
         exchange(state, job, finish.task(), nowMs);
       case Request.FinishTask finish -> job.kind().restoresTable()
