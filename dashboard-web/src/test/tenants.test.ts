@@ -32,7 +32,7 @@ it('only databases 0 to 15 are shared', () => {
   expect([isSharedDatabase({ database: 3 }, { databases: 'separate' }), isSharedDatabase({ database: 3 }, null)]).toEqual([false, false]);
 });
 
-const ZERO = { requestUnits: 0, computeSeconds: 0, storedByteHours: 0, egressBytes: 0, cost: 0 };
+const ZERO = { requestUnits: 0, computeSeconds: 0, storedByteHours: 0, egressBytes: 0, cost: 0, storeWrites: 0, storeReads: 0, storeCost: 0 };
 const row = (hour: number, table: string, cost: number) => ({ ...ZERO, hour: `1970-01-01T0${hour}:00:00Z`, tenant: 'acme', table, cost });
 const USAGE: Usage = { from: '1970-01-01T01:30:00Z', to: '1970-01-01T04:00:00Z', total: ZERO, items: [row(1, 'a', 1), row(1, 'b', 2), row(3, 'b', 4)] };
 

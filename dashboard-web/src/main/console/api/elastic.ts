@@ -68,6 +68,19 @@ export interface Region {
   tls: boolean;
 }
 
+export interface Standby {
+  role: 'none' | 'primary' | 'fenced' | 'standby' | 'promoted';
+  clusterId: string;
+  source: string;
+  completeUntil?: string;
+  lagMs?: number;
+  lossless: boolean;
+  tables: number;
+  tablesBehind: number;
+  behind: { table: string; reason: string }[];
+  error: string;
+}
+
 export interface Regions {
   local: string;
   regions: Region[];

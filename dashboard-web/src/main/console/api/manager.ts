@@ -1,5 +1,5 @@
 /** Every route that the console uses, and the only place that knows their paths. */
-import type { Bounds, ComputeClass, RaftGroup, ReadConsistency, Regions, Rollout, RolloutScope, Scaling } from './elastic';
+import type { Bounds, ComputeClass, RaftGroup, ReadConsistency, Regions, Rollout, RolloutScope, Scaling, Standby } from './elastic';
 import type { KeyRange } from './ranges';
 import { path, request, type Query } from './request';
 import type { Backup, BackupPolicy, BackupStatus, Branch, InPlaceRestore, Kept, NewBranch, Recovery, Restore, Timeline } from './restore';
@@ -99,6 +99,15 @@ export const revisions = {
   remove: (revision: string) => remove<Rollout>(`/revisions${path(revision)}`),
   rollOut: (revision: string, scope: RolloutScope) => post<Rollout>(`/revisions${path(revision)}/rollout`, scope),
   rollBack: (revision: string) => post<Rollout>(`/revisions${path(revision)}/rollback`),
+};
+
+export const standby = {
+  status: () => get<Standby>('/standby'),
+  enable: () => post<Standby>('/standby/enable'),
+  fence: () => post<Standby>('/standby/fence'),
+  disable: () => post<Standby>('/standby/disable'),
+  follow: (source: string) => post<Standby>('/standby/follow', { source }),
+  promote: (acceptLoss: boolean) => post<Standby>('/standby/promote', { acceptLoss }),
 };
 
 export const regions = {

@@ -37,7 +37,7 @@ export interface Tenant {
   url?: string;
 }
 
-export type Measure = 'requestUnits' | 'computeSeconds' | 'storedByteHours' | 'egressBytes' | 'cost';
+export type Measure = 'requestUnits' | 'computeSeconds' | 'storedByteHours' | 'egressBytes' | 'cost' | 'storeWrites' | 'storeReads' | 'storeCost';
 export type Amounts = Record<Measure, number>;
 
 export interface UsageHour extends Amounts {

@@ -3,7 +3,7 @@ import type { Amounts, EvictionPolicy, LimitName, Limits, Measure, Tenant, Usage
 import type { Series } from './series';
 
 export const DEFAULT_TENANT = 'default';
-export const MEASURES: Measure[] = ['requestUnits', 'computeSeconds', 'storedByteHours', 'egressBytes', 'cost'];
+export const MEASURES: Measure[] = ['requestUnits', 'computeSeconds', 'storedByteHours', 'egressBytes', 'cost', 'storeWrites', 'storeReads', 'storeCost'];
 export const EVICTION_POLICIES: EvictionPolicy[] = [
   'noeviction', 'allkeys-lru', 'allkeys-lfu', 'allkeys-random', 'volatile-lru', 'volatile-lfu', 'volatile-random', 'volatile-ttl',
 ];

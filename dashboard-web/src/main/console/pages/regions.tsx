@@ -8,6 +8,7 @@ import { Confirm } from '../ui/dialog';
 import { FormDialog } from '../ui/form-dialog';
 import { Answer, Badge, Button, Card, For, Page, Quiet, Select, Text } from '../ui/parts';
 import { Rows } from '../ui/rows';
+import { StandbyCard } from '../ui/standby';
 import { t } from '../words/words';
 
 const REFRESH_MS = 5000;
@@ -27,6 +28,7 @@ export function RegionsPage() {
           {map.local && <><OtherRegions map={map} onChange={asked.again} /><Homes map={map} onChange={asked.again} /></>}
         </>
       )}</Answer>
+      <StandbyCard />
     </Page>
   );
 }

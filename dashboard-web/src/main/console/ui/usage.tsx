@@ -14,6 +14,7 @@ import { Rows } from './rows';
 const REFRESH_MS = 15_000;
 const DAY_SECONDS = 86_400;
 const DAYS = ['1', '7', '31'];
+const UNCHARTED = new Set<Measure>(['cost', 'storeWrites', 'storeReads', 'storeCost']);
 
 /** Prices have no currency. Small amounts keep two significant digits. */
 export function money(value: number): string {
@@ -22,6 +23,7 @@ export function money(value: number): string {
 
 const FORMATS: Record<Measure, (value: number) => string> = {
   requestUnits: say.short, computeSeconds: say.short, storedByteHours: say.bytes, egressBytes: say.bytes, cost: money,
+  storeWrites: say.short, storeReads: say.short, storeCost: money,
 };
 
 /** Without a tenant or table, it shows all tenants. */
@@ -44,7 +46,7 @@ export function UsagePanel({ tenant, table }: { tenant?: string; table?: string 
         <Answer asked={asked} empty={({ items }) => items.length === 0 && t('usage.none')}>{(usage) => (
           <>
             <dl class="facts">{MEASURES.map((measure) => <div key={measure}><dt>{t(`measure.${measure}`)}</dt><dd>{FORMATS[measure](usage.total[measure])}</dd></div>)}</dl>
-            <div class="charts">{MEASURES.map((measure) => measure !== 'cost' && <UsageChart key={measure} usage={usage} measure={measure} />)}</div>
+            <div class="charts">{MEASURES.map((measure) => !UNCHARTED.has(measure) && <UsageChart key={measure} usage={usage} measure={measure} />)}</div>
           </>
         )}</Answer>
       </Card>
@@ -69,7 +71,7 @@ function Totals({ usage, by }: { usage: Usage; by: UsageQuery['by'] }) {
   return (
     <Rows label={t('usage')} items={totals} keyOf={(total) => total.name} columns={[
       { title: t(by), by: ({ name }) => name, cell: ({ name }) => (by === 'tenant' ? <Link to={to.tenant(name, 'usage')}>{name}</Link> : name || t('usage.shared')) },
-      ...MEASURES.map((measure) => ({
+      ...MEASURES.filter((measure) => measure !== 'storeWrites' && measure !== 'storeReads').map((measure) => ({
         title: t(`measure.${measure}`), right: true, wide: measure !== 'requestUnits' && measure !== 'cost',
         by: (total: Amounts) => total[measure], cell: (total: Amounts) => FORMATS[measure](total[measure]),
       })),

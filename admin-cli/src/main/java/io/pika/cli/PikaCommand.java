@@ -10,6 +10,7 @@ import io.pika.cli.command.access.UserCommands;
 import io.pika.cli.command.backup.BackupCommands;
 import io.pika.cli.command.backup.ObjectStoreCommands;
 import io.pika.cli.command.backup.RecoverCommand;
+import io.pika.cli.command.backup.StandbyCommands;
 import io.pika.cli.command.cluster.MetaCommands;
 import io.pika.cli.command.cluster.NodeCommands;
 import io.pika.cli.command.cluster.RegionCommands;
@@ -119,7 +120,7 @@ public final class PikaCommand implements Runnable {
         new UsageCommand(surroundings),
         new EncryptionCommands(surroundings),
         new RevisionCommands(surroundings),
-        new RegionCommands(surroundings),
+        new RegionCommands(surroundings), new StandbyCommands(surroundings),
         new NodeCommands(surroundings),
         new ServerlessCommand(surroundings),
         new RaftCommand(surroundings),

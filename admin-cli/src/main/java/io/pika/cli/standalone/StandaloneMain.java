@@ -3,6 +3,7 @@ package io.pika.cli.standalone;
 import io.pika.cli.local.ClusterDir;
 import io.pika.core.disk.LogOutput;
 import io.pika.core.grpc.ComputeTicket;
+import io.pika.core.net.NewAddresses;
 import io.pika.core.settings.ProcessArguments;
 import io.pika.core.settings.Settings;
 import io.pika.core.settings.SettingsException;
@@ -39,6 +40,7 @@ public final class StandaloneMain {
   }
 
   public static void main(String[] arguments) {
+    NewAddresses.shortenDnsCaches();
     switch (ProcessArguments.parse(arguments, StandaloneSettings.SPEC, NodeVersion.TEXT)) {
       case ProcessArguments.Outcome.Say(String text, int exitCode) -> {
         (exitCode == 0 ? System.out : System.err).println(text);

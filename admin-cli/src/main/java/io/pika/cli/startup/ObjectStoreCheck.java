@@ -10,6 +10,7 @@ import io.pika.node.objectstore.ObjectStores;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.storage.ObjectStoreException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 
@@ -49,8 +50,10 @@ record ObjectStoreCheck(ClusterDir dir, StoreSetup setup) {
   }
 
   private ObjectStore open() {
-    String region = Settings.peek(NodeSettings.S3_REGION, dir.settings(new Member.StorageNode(1)));
-    return ObjectStores.open(setup.location(dir), setup.s3Endpoint(), region);
+    Path settings = dir.settings(new Member.StorageNode(1));
+    return ObjectStores.open(setup.location(dir), setup.s3Endpoint(),
+        Settings.peek(NodeSettings.S3_REGION, settings),
+        Settings.peek(NodeSettings.S3_CA_FILE, settings));
   }
 
   private LocalTrouble trouble(Exception failure, String consequence) {

@@ -16,9 +16,20 @@ public final class UsageOutput {
       Column.number("stored byte-hours", "storedByteHours"),
       Column.number("egress bytes", "egressBytes"), decimal("cost", "cost", "%.6f"));
 
+  private static final List<Column> STORE_FIGURES = List.of(Column.number("store writes", "storeWrites"),
+      Column.number("store reads", "storeReads"), decimal("store cost", "storeCost", "%.6f"));
+
   private UsageOutput() {}
 
   public static void hours(Screen screen, JsonNode usage) {
+    hours(screen, usage, List.of());
+  }
+
+  public static void hoursWithStoreRequests(Screen screen, JsonNode usage) {
+    hours(screen, usage, STORE_FIGURES);
+  }
+
+  private static void hours(Screen screen, JsonNode usage, List<Column> more) {
     List<JsonNode> rows = new ArrayList<>(usage.path("items").values());
     List<Column> columns = new ArrayList<>(List.of(
         Column.computed("hour", row -> row.path("hour").asString("total")), Column.of("tenant", "tenant")));
@@ -27,6 +38,7 @@ public final class UsageOutput {
       columns.add(Column.of("table", "table"));
     }
     columns.addAll(FIGURES);
+    columns.addAll(more);
     if (screen.form() == OutputForm.TABLE) {
       rows.add(usage.path("total"));
     }
@@ -42,6 +54,8 @@ public final class UsageOutput {
         List.of(Column.of("stored bytes", "storedBytes"), Column.of("% of monthly units", "allowancePercent"),
             Column.of("% of spend limit", "spendPercent"), Column.of("throttled", "throttled"),
             Column.of("history bytes", "historyBytes")));
+    STORE_FIGURES.forEach(
+        figure -> fields.add(Column.computed(figure.title(), row -> figure.cell().apply(row.path("total")))));
     screen.card(month, fields);
     month.path("alerts").forEach(alert -> screen
         .hint(TextTable.clean(alert.path("severity").asString("") + ": " + alert.path("text").asString(""))));

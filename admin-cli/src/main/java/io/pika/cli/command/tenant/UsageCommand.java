@@ -50,6 +50,8 @@ public final class UsageCommand implements Callable<Integer> {
 
   @Option(names = "--csv", description = "Print CSV with a header.") private boolean csv;
 
+  @Option(names = "--store-requests", description = "Add columns for the object store's requests and their cost.") private boolean storeRequests;
+
   @Option(names = "--month", description = "Show one tenant's totals, budget and alerts for the current month.") private boolean month;
 
   public UsageCommand(Surroundings surroundings) {
@@ -65,6 +67,9 @@ public final class UsageCommand implements Callable<Integer> {
     if (csv && output.form != null) {
       throw misuse("give either --csv or --output");
     }
+    if (csv && storeRequests) {
+      query.put("storeRequests", "true");
+    }
     StringJoiner parameters = new StringJoiner("&", "?", "").setEmptyValue("");
     query.forEach((name, value) -> parameters.add(name + "=" + ManagerApi.part(value)));
     Screen screen = output.screen(surroundings);
@@ -74,6 +79,8 @@ public final class UsageCommand implements Callable<Integer> {
     } else if (csv) {
       screen.out().print(api.get("/usage.csv" + parameters).asString(""));
       screen.out().flush();
+    } else if (storeRequests) {
+      UsageOutput.hoursWithStoreRequests(screen, api.get("/usage" + parameters));
     } else {
       UsageOutput.hours(screen, api.get("/usage" + parameters));
     }

@@ -1,0 +1,94 @@
+package io.pika.cli.command.backup;
+
+import io.pika.cli.api.ManagerApi;
+import io.pika.cli.command.ExitCode;
+import io.pika.cli.command.ManagerOptions;
+import io.pika.cli.command.OutputOptions;
+import io.pika.cli.command.Surroundings;
+import io.pika.cli.show.Cells;
+import io.pika.cli.show.Column;
+import io.pika.cli.show.Screen;
+import io.pika.cli.show.TextTable;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+@Command(name = "standby", mixinStandardHelpOptions = true, description = "Keep a read-only copy of the serverless tables in another region, and switch to it.")
+public final class StandbyCommands {
+  private final Surroundings surroundings;
+
+  public StandbyCommands(Surroundings surroundings) {
+    this.surroundings = surroundings;
+  }
+
+  @Command(name = "status", mixinStandardHelpOptions = true, description = "Show this cluster's role, and how far behind the standby is.")
+  int status(@Mixin ManagerOptions manager, @Mixin OutputOptions output) throws Exception {
+    JsonNode status = manager.api(surroundings).get("/standby");
+    Screen screen = output.screen(surroundings);
+    screen.card(status,
+        List.of(Column.of("role", "role"), Column.of("cluster", "clusterId"), Column.of("source", "source"),
+            Column.of("read-only", "readOnly"), Column.of("complete until", "completeUntil"),
+            Column.computed("lag",
+                row -> row.has("lagMs") ? Cells.duration(Duration.ofMillis(row.path("lagMs").asLong())) : ""),
+            Column.of("has every write", "lossless"), Column.of("tables", "tables"),
+            Column.of("tables behind", "tablesBehind"),
+            Column.of("error", "error")));
+    status.path("behind").forEach(table -> screen
+        .hint(TextTable.clean(table.path("table").asString() + ": " + table.path("reason").asString())));
+    return ExitCode.OK;
+  }
+
+  @Command(name = "enable", mixinStandardHelpOptions = true, description = "On the primary: write the checkpoints that a standby follows. Also ends a fence.")
+  int enable(@Mixin ManagerOptions manager, @Mixin OutputOptions output) throws Exception {
+    JsonNode status = manager.api(surroundings).order("POST", "/standby/enable", null);
+    output.screen(surroundings).done(status,
+        "this cluster is a primary; in the other region, run: ./pika standby follow "
+            + status.path("clusterId").asString());
+    return ExitCode.OK;
+  }
+
+  @Command(name = "follow", mixinStandardHelpOptions = true, description = "On an empty cluster with a replica of the primary's bucket: follow its tables read-only.")
+  int follow(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
+      @Parameters(paramLabel = "CLUSTER", description = "The primary's cluster id.") String source)
+      throws Exception {
+    output.screen(surroundings).done(
+        manager.api(surroundings).order("POST", "/standby/follow", Map.of("source", source)),
+        "this cluster is a standby; ./pika standby status shows its progress");
+    return ExitCode.OK;
+  }
+
+  @Command(name = "fence", mixinStandardHelpOptions = true, description = "On the primary: refuse writes and upload everything, so that a promotion loses nothing.")
+  int fence(@Mixin ManagerOptions manager, @Mixin OutputOptions output) throws Exception {
+    output.screen(surroundings).done(manager.api(surroundings).order("POST", "/standby/fence", null),
+        "serverless tables now refuse writes; promote the standby once its status says that it has every write");
+    return ExitCode.OK;
+  }
+
+  @Command(name = "promote", mixinStandardHelpOptions = true, description = "On the standby: stop following, and accept writes.")
+  int promote(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
+      @Option(names = "--accept-loss", description = "Promote although the primary is not fenced, or its last writes have not arrived.") boolean acceptLoss)
+      throws Exception {
+    ManagerApi api = manager.api(surroundings);
+    JsonNode status = api.order("POST", "/standby/promote", Map.of("acceptLoss", acceptLoss));
+    String loss = status.has("completeUntil")
+        ? "; writes after " + status.path("completeUntil").asString() + " may be missing"
+        : "";
+    output.screen(surroundings).done(status,
+        "this cluster accepts writes"
+            + (status.path("lossless").asBoolean(false) ? ", and nothing was lost" : loss)
+            + ". Stop the bucket's replication, and send the clients here");
+    return ExitCode.OK;
+  }
+
+  @Command(name = "disable", mixinStandardHelpOptions = true, description = "Stop writing checkpoints, or watching a former primary. Also ends a fence.")
+  int disable(@Mixin ManagerOptions manager, @Mixin OutputOptions output) throws Exception {
+    output.screen(surroundings).done(manager.api(surroundings).order("POST", "/standby/disable", null),
+        "this cluster has no standby role");
+    return ExitCode.OK;
+  }
+}
