@@ -74,6 +74,14 @@ unlock_build() {
   trap - EXIT INT TERM HUP
 }
 
+# The log may vanish with a container, so its end is printed.
+die_with_log() {
+  say "$1; the end of $2:"
+  say ""
+  tail -n 30 "$2" >&2
+  exit 1
+}
+
 build() {
   local log="$root/target/build.log" started=$SECONDS
   if [ -d "$dist/lib" ]; then say "building what has changed…"; else say "building (first time takes some minutes)…"; fi
@@ -85,14 +93,15 @@ build() {
   : > "$dist/building" # the time of the start: what is edited meanwhile counts as newer
   note_unchecked
   if ! maven -q -Dquick -Dmaven.test.skip=true -pl admin-cli -am package > "$log" 2>&1 < /dev/null; then
-    say "the build failed; the end of $log:"
-    say ""
-    tail -n 30 "$log" >&2
-    exit 1
+    die_with_log "the build failed" "$log"
   fi
   mv -f "$dist/building" "$dist/built"
   say "built in $((SECONDS - started)) s"
   [ ! -f "$without_console" ] || say "$(cat "$without_console")"
+  if [ -n "${PIKA_NO_CACHES-}" ]; then
+    rm -rf "$dist/aot" "$dist/native"
+    return 0
+  fi
   train "$java_home" "$root" "$dist" ||
     say "no caches for fast starts could be made, see $root/target/training.log; everything works without them"
 }
@@ -126,9 +135,7 @@ build_bench_if_stale() {
   say "building the benchmarks…"
   note_unchecked
   if ! maven -q -Dquick -Dmaven.test.skip=true -Pbench -pl tests -am package > "$root/target/build.log" 2>&1 < /dev/null; then
-    say "the build failed; the end of $root/target/build.log:"
-    tail -n 30 "$root/target/build.log" >&2
-    exit 1
+    die_with_log "the build failed" "$root/target/build.log"
   fi
   touch "$dist/bench.classpath"
   unlock_build

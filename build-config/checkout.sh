@@ -1,6 +1,7 @@
 # The commands of ./pika in a source checkout. The launcher loads this file and sets $root. Environment variables:
 #   PIKA_JAVA_HOME  the JDK to use
 #   PIKA_NO_BUILD   when set, runs what was built last
+#   PIKA_NO_CACHES  when set, a build leaves out the caches for fast starts
 #   PIKA_MAVEN_OPTS more arguments for every Maven run, such as -Dmaven.repo.local=DIR or --offline
 
 for part in jdk build package test test-tools test-report; do source "$root/build-config/$part.sh"; done

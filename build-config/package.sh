@@ -50,7 +50,9 @@ stage_package() {
   drop_foreign_libraries "$stage"/lib/rocksdbjni-*.jar
   "$java_home/bin/jlink" --add-modules "$RUNTIME_MODULES" --no-header-files --no-man-pages --output "$stage/runtime" >&2 ||
     die "jlink failed; some distributions ship the JDK's jmods as a separate package"
-  train "$stage/runtime" "$stage" "$stage" || die "the packaged programs failed their first run; see $root/target/training.log"
+  # The run is a whole cluster, whose deadlines a busy build machine can miss.
+  train "$stage/runtime" "$stage" "$stage" || { say "the first run failed; trying once more"; train "$stage/runtime" "$stage" "$stage"; } ||
+    die_with_log "the packaged programs failed their first run" "$root/target/training.log"
   chmod -R u+w,go=rX "$stage"
 }
 

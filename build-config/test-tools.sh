@@ -43,6 +43,15 @@ install_from_conda() {
   conda_install kubernetes-helm=4 "$tools-kubernetes" helm "the Kubernetes tests"
 }
 
+install_for_pods() {
+  local tools=${XDG_CACHE_HOME:-${HOME-}/.cache}/pika/tools
+  install_from_conda
+  conda_install minio-server "$tools" minio "the tests on pods"
+  conda_install kubernetes-client=1.34 "$tools-kubernetes" kubectl "the tests on pods"
+  conda_install coredns "$tools-kubernetes" coredns "the tests on pods"
+  conda_install nodejs=22 "$tools-nodejs" node "the tests on pods"
+}
+
 conda_install() {
   local package=$1 prefix=$2 program=$3 tests=$4 installer action=create
   [ ! -x "$prefix/bin/$program" ] || return 0

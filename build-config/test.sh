@@ -72,13 +72,15 @@ delete_from_targets() {
 
 soak_usage() {
   cat <<'EOF'
-Usage: ./pika soak [SEEDS | scenarios | serverless | operations | tiering | upgrade | full SUITE]
+Usage: ./pika soak [SEEDS | scenarios | serverless | operations | tiering | kubernetes | upgrade | full SUITE]
 
   ./pika soak [SEEDS]      the simulations, each with that many seeds (default 2000: an hour or two on two cores)
   ./pika soak scenarios    the long integration tests that ./pika test skips
   ./pika soak serverless   100 faults in an encrypted serverless cluster; takes -Dpika.faults=N and -Dpika.seed=N
   ./pika soak operations   30 minutes of stalled, full and unmounted disks and pauses; needs root; takes -Dpika.minutes=N
   ./pika soak tiering      5 GB on MinIO through 500 MB of caches; needs 20 GB of disk; takes -Dpika.megabytes=N
+  ./pika soak kubernetes   builds the image, and runs the chart on real pods in private namespaces; needs root, cgroup v1 and mmdebstrap;
+                           -Dpika.jars=target/dist builds the image from those jars instead of the sources
   ./pika soak upgrade      rolling upgrades from both earlier releases under load, and a comparison of the public classes;
                            "upgrade classic", "upgrade serverless" or "upgrade api" runs one of them;
                            -Dpika.released=DIR and -Dpika.released.serverless=DIR name built copies
@@ -99,6 +101,7 @@ soak() {
     serverless) shift; run_tests "${black_box[@]}" -Dit.test=ServerlessHistoryIT,SeparateRolesIT,ServerlessUpIT "$@"; return ;;
     operations) shift; soak full OperatingFaultsIT "$@"; return ;;
     tiering) shift; soak full LargeTableIT "$@"; return ;;
+    kubernetes) shift; install_for_pods; bash "$root/tests/pods/prepare.sh"; soak full PodsIT -Dpika.pods=true "$@"; return ;;
     full)
       [[ ${2-} == *IT* ]] || die "soak full takes the names of integration suites, such as CrashIT"
       run_tests "${black_box[@]}" -Dpika.full=true "-Dit.test=$2" "${@:3}"; return ;;
@@ -111,7 +114,7 @@ soak() {
       esac
       run_tests "${black_box[@]}" "-Dit.test=$upgrades" "$@"; return ;;
   esac
-  [[ ${1-2000} =~ ^[1-9][0-9]*$ ]] || die "soak takes scenarios, serverless, operations, tiering, upgrade, full or a number of seeds, such as 100000"
+  [[ ${1-2000} =~ ^[1-9][0-9]*$ ]] || die "soak takes scenarios, serverless, operations, tiering, kubernetes, upgrade, full or a number of seeds, such as 100000"
   run_tests --quick -Dtest.compilers= "-Dtest=*SimTest,HandOverTest,RulesAgainstRedisTest,TableKeySpacePropertyTest" \
     -Dpika.rounds=100 -Dpika.acl.programs=3000 -Dpika.differential.programs=3000 -Dsurefire.failIfNoSpecifiedTests=false \
     "-Dpika.seeds=${1-2000}" "-Dpika.storage.seeds=${1-2000}"

@@ -1,5 +1,19 @@
 # One image for a standalone server, nodes, managers and the CLI. Build it in the root of a checkout:
-#   ./pika build && docker build -f etc/docker/Dockerfile -t pika:0.1.0-SNAPSHOT .
+#   docker build -f etc/docker/Dockerfile -t pika:0.1.0-SNAPSHOT .
+# After ./pika build, the option --build-context jars=target/dist saves compiling again.
+
+FROM node:22-slim AS node
+
+FROM eclipse-temurin:25-jdk AS build
+# More arguments for Maven, such as the settings for a mirror.
+ARG PIKA_MAVEN_OPTS=""
+COPY --from=node /usr/local /usr/local
+WORKDIR /build
+COPY . .
+RUN PIKA_NO_CACHES=1 ./pika build
+
+FROM scratch AS jars
+COPY --from=build /build/target/dist/lib /lib
 
 # The package is assembled here, so that its runtime and AOT caches match the image's platform, not the host's.
 FROM eclipse-temurin:25-jdk AS package
@@ -8,7 +22,7 @@ COPY pika pom.xml LICENSE README.md ./
 COPY build-config/*.sh build-config/
 COPY docs docs
 COPY etc etc
-COPY target/dist/lib target/dist/lib
+COPY --from=jars /lib target/dist/lib
 RUN PIKA_NO_BUILD=1 ./pika package && mkdir /opt/pika && tar -xzf target/pika-*.tar.gz -C /opt/pika --strip-components=1
 
 # The runtime and RocksDB need glibc.

@@ -1,4 +1,5 @@
-# A trial cluster on one machine: one etcd, two managers and three nodes. docs/deployment.md has the commands.
+# A trial cluster on one machine: etcd, MinIO, two managers, and three nodes for serverless and classic tables.
+# Compute nodes run in the leading manager's container, so use it only with tenants that you trust. docs/deployment.md has the commands.
 # On 127.0.0.1: Redis clients at 9221 to 9223, node metrics at 8221 to 8223, the console at 9300 and 9310.
 # Only tables with a password are served.
 
@@ -25,7 +26,11 @@ x-manager: &manager
 
 x-node: &node
   <<: *pika
-  depends_on: [manager-1, manager-2]
+  depends_on: [manager-1, manager-2, minio]
+  environment:
+    AWS_ACCESS_KEY_ID: pika
+    AWS_SECRET_ACCESS_KEY: ${MINIO_PASSWORD:-pika-trial-secret}
+    AWS_EC2_METADATA_DISABLED: "true"
   # The memory setting (1536mb by default) plus headroom.
   mem_limit: 1700m
   ulimits: {nofile: 100000}
@@ -46,6 +51,17 @@ services:
       - --auto-compaction-retention=1h
     volumes: ["etcd:/etcd-data"]
 
+  minio:
+    # Its port is not published.
+    image: quay.io/minio/minio:RELEASE.2025-04-22T22-12-26Z
+    restart: unless-stopped
+    entrypoint: [sh, -c, "mkdir -p /data/pika && exec minio server /data"]
+    environment:
+      MINIO_ROOT_USER: pika
+      MINIO_ROOT_PASSWORD: ${MINIO_PASSWORD:-pika-trial-secret}
+      MINIO_UPDATE: "off"
+    volumes: ["minio:/data"]
+
   manager-1:
     <<: *manager
     command:
@@ -56,6 +72,9 @@ services:
       - --set=allow-plain-http=yes
       - --set=cluster-secret-file=/run/secrets/cluster-secret
       - --set=min-nodes=3
+      - --set=provisioner=local
+      - --set=provisioner-dir=/data/pool
+      - --set=provisioner-command-file=/opt/pika/etc/docker/compute.command
       - --set=store=etcd
       - --set=etcd-endpoints=http://etcd:2379
       # The standby redirects browsers and the CLI here, so the host must be able to reach it.
@@ -73,6 +92,9 @@ services:
       - --set=allow-plain-http=yes
       - --set=cluster-secret-file=/run/secrets/cluster-secret
       - --set=min-nodes=3
+      - --set=provisioner=local
+      - --set=provisioner-dir=/data/pool
+      - --set=provisioner-command-file=/opt/pika/etc/docker/compute.command
       - --set=store=etcd
       - --set=etcd-endpoints=http://etcd:2379
       # The standby redirects browsers and the CLI here, so the host must be able to reach it.
@@ -91,6 +113,9 @@ services:
       - --set=admin-bind=0.0.0.0
       - --set=admin-token-file=/run/secrets/metrics-token
       - --set=require-password=yes
+      - --set=roles=data,wal,storage
+      - --set=object-store=s3://pika
+      - --set=s3-endpoint=http://minio:9000
       - --set=advertise-host=node-1
       - --set=manager=manager-1:9301,manager-2:9301
       - --set=cluster-secret-file=/run/secrets/cluster-secret
@@ -108,6 +133,9 @@ services:
       - --set=admin-bind=0.0.0.0
       - --set=admin-token-file=/run/secrets/metrics-token
       - --set=require-password=yes
+      - --set=roles=data,wal,storage
+      - --set=object-store=s3://pika
+      - --set=s3-endpoint=http://minio:9000
       - --set=advertise-host=node-2
       - --set=manager=manager-1:9301,manager-2:9301
       - --set=cluster-secret-file=/run/secrets/cluster-secret
@@ -125,6 +153,9 @@ services:
       - --set=admin-bind=0.0.0.0
       - --set=admin-token-file=/run/secrets/metrics-token
       - --set=require-password=yes
+      - --set=roles=data,wal,storage
+      - --set=object-store=s3://pika
+      - --set=s3-endpoint=http://minio:9000
       - --set=advertise-host=node-3
       - --set=manager=manager-1:9301,manager-2:9301
       - --set=cluster-secret-file=/run/secrets/cluster-secret
@@ -139,6 +170,7 @@ secrets:
 
 volumes:
   etcd:
+  minio:
   manager-1:
   manager-2:
   node-1:

@@ -120,7 +120,7 @@ groups:
           description: Writes continue up to wal-table-limit. ./pika serverless shows the error.
 
       - alert: PikaUploadLag
-        expr: max without (instance) (pika_serverless_upload_lag_seconds) > 120
+        expr: max without (instance) (pika_serverless_upload_overdue_seconds) > 120
         for: 5m
         labels: {severity: ticket}
         annotations:

@@ -14,12 +14,32 @@ image:
 clusterSecret: pika-cluster
 clusterDomain: cluster.local
 
-# Set either url or claim.
+# Seconds that a restarted pod must stay ready before the next of its role restarts. Use 35 if the cluster's DNS caches its own names.
+minReadySeconds: 5
+
+# Mutual TLS between the pods. Each Secret has tls.crt, tls.key (PKCS #8) and ca.crt; docs/kubernetes.md lists the names that they need.
+clusterTls:
+  secret: ""
+  # For the compute pods, which must not be able to pass for a manager, WAL or storage server.
+  computeSecret: ""
+
+# One pod with a volume instead of a cluster. Of the roles' values, only gateway.service, tlsSecret and announce apply.
+standalone:
+  enabled: false
+  disk: {size: 20Gi, storageClass: ""}
+  settings: {memory: 1536mb}
+  resources:
+    requests: {cpu: 500m, memory: 1700Mi}
+    limits: {memory: 1700Mi}
+
+# Set either url or claim. A standalone server can also keep the objects on its volume.
 objectStore:
   # s3://bucket/prefix
   url: ""
   endpoint: ""
   region: ""
+  # A Secret with ca.crt, if a private CA has signed the endpoint's certificate.
+  caSecret: ""
   # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or annotations that give the storage and data pods a workload identity.
   credentialsSecret: ""
   serviceAccountAnnotations: {}
@@ -44,6 +64,8 @@ gateway:
   # A kubernetes.io/tls Secret with a PKCS #8 key. The Service then accepts TLS only.
   tlsSecret: ""
   service: {type: ClusterIP, port: 6379, annotations: {}}
+  # The address that cluster-mode clients are told to use. Default: the Service's.
+  announce: {host: "", port: 0}
   # Keep each role's memory setting about 10% below its limit.
   settings: {memory: 896mb}
   resources:
@@ -54,14 +76,18 @@ compute:
   # Idle pods, and the limit for idle and active ones together.
   poolSize: 2
   maxPods: 16
+  # A Secret with the key metrics-token, which must differ from the cluster's. Opens the pods' metrics port.
+  metricsSecret: ""
   # With a CPU limit, also set host-units to the capacity units of a whole Kubernetes node.
   settings: {memory: 896mb}
   resources:
-    requests: {cpu: 250m, memory: 1Gi}
+    requests: {cpu: 250m, memory: 1Gi, ephemeral-storage: 128Mi}
     limits: {memory: 1Gi, ephemeral-storage: 4Gi}
 
 wal:
   replicas: 3
+  # Lets WAL pods share a machine, whose failure can then lose acknowledged writes. For trials.
+  allowSameMachine: false
   disk: {size: 20Gi, storageClass: ""}
   settings: {memory: 1536mb}
   resources:

@@ -4,6 +4,15 @@
 {app.kubernetes.io/name: pika, app.kubernetes.io/instance: {{ quote .root.Release.Name }}, app.kubernetes.io/component: {{ .role -}} }
 {{- end }}
 
+{{/* The role that has the clients, and its port. These take the root. */}}
+{{- define "pika.clientRole" -}}
+{{ (.Values.standalone).enabled | default false | ternary "standalone" "gateway" }}
+{{- end }}
+
+{{- define "pika.clientPort" -}}
+{{ empty .Values.gateway.tlsSecret | ternary ((.Values.standalone).enabled | default false | ternary 9220 9221) 9222 }}
+{{- end }}
+
 {{- define "pika.metadata" -}}
 metadata:
   name: {{ .root.Release.Name }}-{{ .role }}
@@ -23,11 +32,18 @@ spec:
 {{- define "pika.podSpec" -}}
 {{- $values := .root.Values }}
 {{- $own := index $values .role }}
-{{- $usesObjects := has .role (list "storage" "data") }}
+{{- $usesObjects := has .role (list "storage" "data" "standalone") }}
 {{- $secrets := deepCopy ($own.mounts | default dict) }}
-{{- if ne .role "compute" }}{{ $_ := set $secrets "/secrets/cluster" $values.clusterSecret }}{{ end }}
+{{- if eq .role "compute" }}
+{{- with ($values.clusterTls).computeSecret }}{{ $_ := set $secrets "/secrets/cluster-tls" . }}{{ end }}
+{{- with $own.metricsSecret }}{{ $_ := set $secrets "/secrets/metrics" . }}{{ end }}
+{{- else if ne .role "standalone" }}
+{{- $_ := set $secrets "/secrets/cluster" $values.clusterSecret }}
+{{- with ($values.clusterTls).secret }}{{ $_ := set $secrets "/secrets/cluster-tls" . }}{{ end }}
+{{- end }}
+{{- with and $usesObjects $values.objectStore.caSecret }}{{ $_ := set $secrets "/secrets/s3" . }}{{ end }}
 {{- with $own.masterKeySecret }}{{ $_ := set $secrets "/secrets/encryption" . }}{{ end }}
-{{- with $own.tlsSecret }}{{ $_ := set $secrets "/secrets/tls" . }}{{ end }}
+{{- with and (eq .role (include "pika.clientRole" .root)) $values.gateway.tlsSecret }}{{ $_ := set $secrets "/secrets/tls" . }}{{ end }}
 serviceAccountName: {{ .root.Release.Name }}-{{ eq .role "manager" | ternary "manager" ($usesObjects | ternary "storage" "node") }}
 automountServiceAccountToken: {{ eq .role "manager" }}
 enableServiceLinks: false
@@ -41,6 +57,19 @@ securityContext:
   fsGroup: 10001
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
+{{- if and (eq .role "wal") (not $own.allowSameMachine) }}
+affinity:
+  podAntiAffinity:
+    requiredDuringSchedulingIgnoredDuringExecution:
+      - topologyKey: kubernetes.io/hostname
+        labelSelector:
+          matchLabels: {{ include "pika.labels" . }}
+{{- end }}
+{{- $consoleTls := and (eq .role "standalone") $values.gateway.tlsSecret }}
+{{- if $consoleTls }}
+# The console has the clients' certificate, so the CLI in this pod calls it by that name.
+hostAliases: [{ip: 127.0.0.1, hostnames: [{{ include "pika.announcedHost" .root | quote }}]}]
+{{- end }}
 topologySpreadConstraints:
   {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
   - topologyKey: {{ . }}
@@ -60,6 +89,14 @@ containers:
       - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
       - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
       - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+      {{- if $consoleTls }}
+      - {name: PIKA_MANAGER, value: {{ printf "https://%s:9300" (include "pika.announcedHost" .root) | quote }}}
+      - {name: PIKA_CA_FILE, value: /secrets/tls/tls.crt}
+      {{- end }}
+      {{- if eq .role "wal" }}
+      # Empty unless Kubernetes copies the label from the node.
+      - {name: ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
+      {{- end }}
     {{- if and $usesObjects $values.objectStore.credentialsSecret }}
     envFrom:
       - secretRef: {name: {{ quote $values.objectStore.credentialsSecret }}}
@@ -103,20 +140,26 @@ ports:
 readinessProbe: {httpGet: {path: /ready, port: rest}, periodSeconds: 5, timeoutSeconds: 3}
 startupProbe: {httpGet: {path: /health, port: rest}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 150}
 livenessProbe: {httpGet: {path: /health, port: rest}, timeoutSeconds: 3, failureThreshold: 6}
+{{- else if eq .role "standalone" }}
+ports:
+  - {name: redis, containerPort: {{ include "pika.clientPort" .root }}}
+  - {name: rest, containerPort: 9300}
+readinessProbe: {exec: {command: [/opt/pika/etc/docker/ready.sh, "8220"]}, periodSeconds: 5, timeoutSeconds: 3}
 {{- else }}
+{{- $token := eq .role "compute" | ternary (empty .root.Values.compute.metricsSecret | ternary "" "metrics") "cluster" }}
 ports:
   - {name: peer, containerPort: 19221}
-  {{- if ne .role "compute" }}
+  {{- if $token }}
   - {name: metrics, containerPort: 8221}
   {{- end }}
   {{- if eq .role "gateway" }}
-  - {name: redis, containerPort: {{ empty .root.Values.gateway.tlsSecret | ternary 9221 9222 }}}
+  - {name: redis, containerPort: {{ include "pika.clientPort" .root }}}
 # Keeps accepting connections until the Service has stopped sending them.
 lifecycle: {preStop: {exec: {command: [sleep, "5"]}}}
   {{- end }}
 readinessProbe:
   exec:
-    command: [/opt/pika/etc/docker/ready.sh, "8221"{{ if ne .role "compute" }}, /secrets/cluster/metrics-token{{ end }}]
+    command: [/opt/pika/etc/docker/ready.sh, "8221"{{ with $token }}, /secrets/{{ . }}/metrics-token{{ end }}]
   periodSeconds: 5
   timeoutSeconds: 3
 {{- end }}

@@ -4,6 +4,52 @@
 {{ .root.Release.Name }}-{{ .role }}.{{ .root.Release.Namespace }}.svc.{{ .root.Values.clusterDomain }}
 {{- end }}
 
+{{- define "pika.settings.clusterTls" -}}
+{{- if (.root.Values.clusterTls).secret }}
+cluster-cert-file: /secrets/cluster-tls/tls.crt
+cluster-key-file: /secrets/cluster-tls/tls.key
+cluster-ca-file: /secrets/cluster-tls/ca.crt
+{{- end }}
+{{- end }}
+
+{{- define "pika.settings.objects" -}}
+{{- with .root.Values.objectStore }}
+{{- if or .url .claim }}
+object-store: {{ .url | default "/objects/pika" | quote }}
+{{- end }}
+s3-endpoint: {{ quote .endpoint }}
+s3-region: {{ quote .region }}
+{{- if .caSecret }}
+s3-ca-file: /secrets/s3/ca.crt
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "pika.announcedHost" -}}
+{{ (.Values.gateway.announce).host | default (printf "%s.%s.svc" .Release.Name .Release.Namespace) }}
+{{- end }}
+
+{{- define "pika.settings.clients" -}}
+{{- $gateway := .root.Values.gateway }}
+announce-host: {{ include "pika.announcedHost" .root | quote }}
+announce-{{ if $gateway.tlsSecret }}tls-{{ end }}port: {{ ($gateway.announce).port | default $gateway.service.port }}
+{{- if $gateway.tlsSecret }}
+tls-port: 9222
+tls-cert-file: /secrets/tls/tls.crt
+tls-key-file: /secrets/tls/tls.key
+{{- end }}
+{{- end }}
+
+{{- define "pika.settings.standalone" -}}
+dir: /data/standalone
+bind: 0.0.0.0
+advertise-host: {{ .root.Release.Name }}.{{ .root.Release.Namespace }}.svc
+require-password: true
+allow-plain-http: true
+{{- include "pika.settings.objects" . }}
+{{- include "pika.settings.clients" . }}
+{{- end }}
+
 {{- define "pika.settings.manager" -}}
 {{- $values := .root.Values }}
 dir: /data/manager
@@ -21,6 +67,10 @@ etcd-endpoints: {{ join "," . | quote }}
 {{- if $values.manager.masterKeySecret }}
 master-key-file: /secrets/encryption/master-key
 {{- end }}
+{{- if $values.wal.allowSameMachine }}
+wal-allow-same-machine: true
+{{- end }}
+{{- include "pika.settings.clusterTls" . }}
 provisioner: kubernetes
 kubernetes-url: https://kubernetes.default.svc
 kubernetes-token-file: /var/run/secrets/kubernetes.io/serviceaccount/token
@@ -43,6 +93,10 @@ max-gateways: {{ $values.gateway.maxReplicas }}
 roles: {{ .role }}
 name: $(POD_NAME)
 host-label: $(NODE_NAME)
+{{- if eq .role "wal" }}
+zone: $(ZONE)
+{{- end }}
+{{- include "pika.settings.clusterTls" . }}
 # A subdirectory, because a new volume may contain lost+found.
 dir: /data/node
 manager: {{ join "," $managers }}
@@ -62,26 +116,27 @@ raft-port: 28221
 {{- end }}
 {{- if eq .role "compute" }}
 compute-ticket-file: /secrets/ticket/ticket
+{{- if $values.compute.metricsSecret }}
+admin-bind: 0.0.0.0
+admin-token-file: /secrets/metrics/metrics-token
+{{- else }}
 admin-bind: 127.0.0.1
+{{- end }}
 {{- else }}
 cluster-secret-file: /secrets/cluster/secret
 admin-bind: 0.0.0.0
 admin-token-file: /secrets/cluster/metrics-token
 {{- end }}
 {{- if has .role (list "storage" "data") }}
-object-store: {{ $values.objectStore.url | default "/objects/pika" | quote }}
-s3-endpoint: {{ quote $values.objectStore.endpoint }}
-s3-region: {{ quote $values.objectStore.region }}
+{{- include "pika.settings.objects" . }}
 {{- end }}
-{{- if and (eq .role "gateway") $values.gateway.tlsSecret }}
-tls-port: 9222
-tls-cert-file: /secrets/tls/tls.crt
-tls-key-file: /secrets/tls/tls.key
+{{- if eq .role "gateway" }}
+{{- include "pika.settings.clients" . }}
 {{- end }}
 {{- end }}
 
 {{- define "pika.args" -}}
-{{- $program := eq .role "manager" | ternary "manager" "node" }}
+{{- $program := has .role (list "manager" "standalone") | ternary .role "node" }}
 {{- $settings := include (print "pika.settings." $program) . | fromYaml }}
 {{- range $name, $value := (index .root.Values .role).settings }}
 {{- $_ := set $settings $name $value }}

@@ -1,7 +1,7 @@
 {{- if not (regexMatch "^[a-z][-a-z0-9]{0,35}$" .Release.Name) }}
 {{- fail "the release name must start with a letter and have at most 36 letters, digits and hyphens" }}
 {{- end }}
-{{- if eq (empty .Values.objectStore.url) (empty .Values.objectStore.claim) }}
+{{- if or (and .Values.objectStore.url .Values.objectStore.claim) (not (or .Values.objectStore.url .Values.objectStore.claim (.Values.standalone).enabled)) }}
 {{- fail "set either objectStore.url or objectStore.claim" }}
 {{- end }}
 {{- if and (gt (int .Values.manager.replicas) 1) (empty .Values.manager.etcdEndpoints) }}
@@ -12,4 +12,12 @@
 {{- end }}
 {{- if and .Values.gateway.maxReplicas (lt (int .Values.gateway.maxReplicas) (int .Values.gateway.minReplicas)) }}
 {{- fail "gateway.maxReplicas must be 0 or at least gateway.minReplicas" }}
+{{- end }}
+{{- with .Values.clusterTls }}
+{{- if and (or .secret .computeSecret) (or (not .secret) (not .computeSecret) (eq .secret .computeSecret)) }}
+{{- fail "mutual TLS needs clusterTls.secret and a different clusterTls.computeSecret" }}
+{{- end }}
+{{- end }}
+{{- if eq (.Values.compute.metricsSecret | default "") .Values.clusterSecret }}
+{{- fail "compute.metricsSecret must not be the cluster's Secret, because compute pods are not trusted" }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- if not (.Values.standalone).enabled }}
 {{- range $role := list "manager" "gateway" "wal" "storage" "data" "compute" }}
 {{- $context := dict "root" $ "role" $role }}
 {{- /* A budget for a single compute pod would block node drains. */}}
@@ -16,5 +17,6 @@ spec:
   {{- end }}
   selector:
     matchLabels: {{ include "pika.labels" $context }}
+{{- end }}
 {{- end }}
 {{- end }}

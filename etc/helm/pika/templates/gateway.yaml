@@ -1,4 +1,4 @@
-{{- $context := dict "root" $ "role" "gateway" }}
+{{- $context := dict "root" $ "role" (include "pika.clientRole" $) }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -14,6 +14,7 @@ spec:
   selector: {{ include "pika.labels" $context }}
   ports:
     - {name: redis, port: {{ .Values.gateway.service.port }}, targetPort: redis}
+{{- if not (.Values.standalone).enabled }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -26,3 +27,4 @@ spec:
     matchLabels: {{ include "pika.labels" $context }}
   template:
     {{- include "pika.pod" $context | nindent 4 }}
+{{- end }}

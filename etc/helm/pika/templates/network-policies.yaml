@@ -1,7 +1,7 @@
 {{- if .Values.networkPolicy.enabled }}
 {{- $compute := dict "root" $ "role" "compute" }}
-{{- $gateway := dict "root" $ "role" "gateway" }}
-{{- $roles := dict "key" "app.kubernetes.io/component" "operator" "In" "values" (list "manager" "gateway" "wal" "storage" "data") }}
+{{- $gateway := dict "root" $ "role" (include "pika.clientRole" $) }}
+{{- $roles := dict "key" "app.kubernetes.io/component" "operator" "In" "values" (list "manager" "gateway" "wal" "storage" "data" "standalone") }}
 {{- $trusted := dict "matchLabels" (dict "app.kubernetes.io/instance" .Release.Name) "matchExpressions" (list $roles) | toJson }}
 {{- $computePorts := "[{port: 9301}, {port: 19221}, {port: 29221}]" }}
 apiVersion: networking.k8s.io/v1
@@ -30,7 +30,7 @@ spec:
     matchLabels: {{ include "pika.labels" $gateway }}
   policyTypes: [Ingress]
   ingress:
-    - ports: [{port: {{ empty .Values.gateway.tlsSecret | ternary 9221 9222 }}}]
+    - ports: [{port: {{ include "pika.clientPort" $ }}}]
       {{- with .Values.networkPolicy.clients }}
       from: {{ toJson . }}
       {{- end }}
@@ -47,6 +47,10 @@ spec:
     - from:
         - podSelector: {{ $trusted }}
       ports: [{port: 19221}]
+    {{- with and .Values.compute.metricsSecret .Values.networkPolicy.operators }}
+    - from: {{ toJson . }}
+      ports: [{port: 8221}]
+    {{- end }}
   egress:
     - to:
         - podSelector: {{ $trusted }}

@@ -1,5 +1,5 @@
 {{- $manager := dict "root" $ "role" "manager" }}
-{{- range $role := list "manager" "storage" "node" }}
+{{- range $role := (.Values.standalone).enabled | default false | ternary (list "storage") (list "manager" "storage" "node") }}
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -8,6 +8,7 @@ kind: ServiceAccount
   annotations: {{ toJson $.Values.objectStore.serviceAccountAnnotations }}
   {{- end }}
 {{- end }}
+{{- if not (.Values.standalone).enabled }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -27,3 +28,4 @@ kind: RoleBinding
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ .Release.Name }}-manager}
 subjects:
   - {kind: ServiceAccount, name: {{ .Release.Name }}-manager, namespace: {{ quote .Release.Namespace }}}
+{{- end }}

@@ -1,7 +1,8 @@
-{{- range $role := list "manager" "wal" "storage" "data" }}
+{{- range $role := (.Values.standalone).enabled | default false | ternary (list "standalone") (list "manager" "wal" "storage" "data") }}
 {{- $own := index $.Values $role }}
 {{- $context := dict "root" $ "role" $role }}
-{{- if $own.replicas }}
+{{- $replicas := eq $role "standalone" | ternary 1 $own.replicas }}
+{{- if $replicas }}
 ---
 apiVersion: v1
 kind: Service
@@ -12,7 +13,7 @@ spec:
   publishNotReadyAddresses: true
   selector: {{ include "pika.labels" $context }}
   ports:
-    {{- if eq $role "manager" }}
+    {{- if has $role (list "manager" "standalone") }}
     - {name: rest, port: 9300}
     {{- else }}
     - {name: metrics, port: 8221}
@@ -23,10 +24,9 @@ kind: StatefulSet
 {{ include "pika.metadata" $context }}
 spec:
   serviceName: {{ $.Release.Name }}-{{ $role }}
-  replicas: {{ $own.replicas }}
+  replicas: {{ $replicas }}
   podManagementPolicy: Parallel
-  # A restarted pod has a new address. Wait for DNS caches to expire before the next one restarts.
-  minReadySeconds: 60
+  minReadySeconds: {{ $.Values.minReadySeconds | default 0 }}
   selector:
     matchLabels: {{ include "pika.labels" $context }}
   template:
