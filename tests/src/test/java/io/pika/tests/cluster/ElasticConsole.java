@@ -61,6 +61,13 @@ record ElasticConsole(Page page, ServerlessCluster cluster) {
     submit(card("Home regions").getByText("Delete"), Map.of());
     submit(card("Other regions").getByText("Delete"), Map.of());
     assertThat(card("Other regions")).containsText("No other regions");
+    submit(button("Act as primary"), Map.of());
+    submit(button("Fence"), Map.of());
+    assertThat(card("Standby region")).containsText("fenced, read-only");
+    assertThat(card("Standby region")).containsText("has every write");
+    submit(button("Act as primary"), Map.of());
+    submit(button("End this role"), Map.of());
+    assertThat(card("Standby region")).containsText("A second cluster can follow");
   }
 
   void createRaftTable() {

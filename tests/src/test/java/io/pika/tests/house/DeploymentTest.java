@@ -7,6 +7,7 @@ import io.pika.core.settings.ProcessArguments;
 import io.pika.core.settings.Settings;
 import io.pika.core.settings.SettingsSpec;
 import io.pika.manager.ManagerSettings;
+import io.pika.manager.provision.ProvisionerSettings;
 import io.pika.node.settings.NodeSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -112,6 +113,22 @@ class DeploymentTest {
     for (String name : List.of("node-1", "node-2", "node-3")) {
       assertThat(services.path(name).path("ports"))
           .anyMatch(port -> port.asString().endsWith(":" + NodeSettings.ADMIN_PORT.defaultValue()));
+    }
+  }
+
+  @Test
+  void composeRunsEveryServerlessRoleOnMinio() {
+    for (List<String> command : commands(COMPOSE)) {
+      Settings settings = check(command);
+      if (command.contains("node")) {
+        assertThat(settings.get(NodeSettings.ROLES)).isEqualTo("data,wal,storage");
+        assertThat(settings.get(NodeSettings.S3_ENDPOINT)).isEqualTo("http://minio:9000");
+      } else {
+        String file = settings.get(ProvisionerSettings.COMMAND_FILE).toString().replace("/opt/pika/", "");
+        check(Stream
+            .concat(Stream.of("server", "node"), text(file).lines().filter(line -> line.startsWith("--set")))
+            .toList());
+      }
     }
   }
 

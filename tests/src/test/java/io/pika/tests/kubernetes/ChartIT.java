@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pika.cli.standalone.StandaloneSettings;
 import io.pika.core.settings.ProcessArguments;
 import io.pika.manager.ManagerSettings;
 import io.pika.node.settings.NodeSettings;
@@ -71,11 +72,45 @@ class ChartIT {
   }
 
   @Test
+  void computePodsGetNoSecretOfTheOthersAndWalPodsNeedMachinesOfTheirOwn() throws Exception {
+    Map<String, JsonNode> objects = render("""
+        objectStore: {url: "s3://bucket", caSecret: s3-ca}
+        clusterTls: {secret: trusted, computeSecret: untrusted}
+        compute: {metricsSecret: scrape}
+        gateway: {announce: {host: redis.example.com, port: 443}}
+        """);
+    JsonNode compute = Objects.requireNonNull(objects.get("PodTemplate/pika-compute"));
+    assertThat(compute.findValuesAsString("secretName")).containsOnly("untrusted", "scrape",
+        "set-by-the-manager");
+    assertThat(compute.findValue("requests").path("ephemeral-storage").asString()).isEqualTo("128Mi");
+    assertThat(String.valueOf(objects.get("StatefulSet/pika-wal"))).contains("requiredDuringScheduling",
+        "cluster-cert-file");
+    assertThat(String.valueOf(objects.get("StatefulSet/pika-storage")))
+        .contains("s3-ca-file=/secrets/s3/ca.crt");
+    assertThat(String.valueOf(objects.get("Deployment/pika-gateway")))
+        .contains("announce-host=redis.example.com", "announce-port=443");
+    assertThat(render("{objectStore: {claim: objects}, wal: {allowSameMachine: true}}").toString())
+        .doesNotContain("requiredDuringScheduling").contains("wal-allow-same-machine=true");
+  }
+
+  @Test
+  void theStandaloneFormIsOnePod() throws Exception {
+    List<JsonNode> containers = render("standalone: {enabled: true}").values().stream()
+        .flatMap(object -> object.findValues("containers").stream()).toList();
+    assertThat(containers).hasSize(1);
+    String[] arguments = containers.getFirst().at("/0/args").valueStream().skip(2).map(JsonNode::asString)
+        .toArray(String[]::new);
+    assertThat(ProcessArguments.parse(arguments, StandaloneSettings.SPEC, ""))
+        .isInstanceOf(ProcessArguments.Outcome.Run.class);
+  }
+
+  @Test
   void valuesThatCannotWorkAreRefused() {
     assertThatThrownBy(() -> render("{}")).hasMessageContaining("objectStore.url");
     Map.of("manager: {replicas: 2}", "etcdEndpoints", "wal: {replicas: 2}", "at least 3",
         "gateway: {maxReplicas: 1}",
-        "gateway.minReplicas", "compute: {poolsize: 3}", "poolsize").forEach(
+        "gateway.minReplicas", "compute: {poolsize: 3}", "poolsize", "clusterTls: {secret: one}",
+        "computeSecret").forEach(
             (values, message) -> assertThatThrownBy(() -> render("objectStore: {claim: objects}\n" + values))
                 .hasMessageContaining(message));
   }

@@ -134,7 +134,7 @@ final class ProcessKubelet implements AutoCloseable {
     arguments.replaceAll(argument -> PORT.matcher(argument.replaceFirst("bind=.*", "bind=" + address(name)))
         .replaceAll(match -> Integer.toString(port(Integer.parseInt(match.group())))));
     Map<String, String> fields = Map.of("metadata.name", name, "status.podIP", address(name), "spec.nodeName",
-        "worker-1.test");
+        "worker-1.test", "metadata.labels['topology.kubernetes.io/zone']", "");
     for (EnvVar variable : container(pod).getEnv()) {
       String value = Objects.requireNonNull(fields.get(variable.getValueFrom().getFieldRef().getFieldPath()));
       arguments.replaceAll(argument -> argument.replace("$(" + variable.getName() + ")", value));

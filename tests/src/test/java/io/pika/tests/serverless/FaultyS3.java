@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -96,6 +97,11 @@ final class FaultyS3 implements AutoCloseable {
         ? Stream.of(key.substring(1))
         : Stream.ofNullable(parent.listFiles()).flatMap(Stream::of)
             .flatMap(child -> keysBelow(child, key + "/" + child.getName()));
+  }
+
+  /** Adds to each request's round trip. */
+  void addLatency(Duration latency) {
+    proxy.delay(latency.dividedBy(2));
   }
 
   long requestBytes() {
