@@ -80,6 +80,10 @@ grafana-url: ""
 wal-groups: 2
 # raft: three servers per group. block: one server, whose directory must be on a replicated volume.
 wal-mode: raft
+# Raise no alert when members of a WAL group share a machine. For trials.
+wal-allow-same-machine: false
+# How often a primary region writes a checkpoint, and its standby catches up (docs/standby.md).
+standby-interval: 1m
 # Silence after which an active table fails over to an idle compute node.
 compute-timeout: 1500ms
 # Who starts compute nodes: none (you or a service manager), local (the leading manager, on its own machine) or kubernetes.
@@ -123,3 +127,6 @@ price-million-request-units: "0.20"
 price-compute-hour: "0.10"
 price-stored-gb-month: "0.25"
 price-egress-gb: "0.05"
+# What the object store charges for PUT and LIST, and for GET. Shown with the usage, and not billed.
+price-million-store-writes: "5.00"
+price-million-store-reads: "0.40"

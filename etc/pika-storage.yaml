@@ -13,7 +13,9 @@ object-store: data/objects
 # With s3://: the URL of an S3-compatible server such as MinIO, and the bucket's region.
 #s3-endpoint: ""
 #s3-region: ""
+#s3-ca-file: ""
 #upload-interval: 10s
+#small-upload-interval: 5m
 
 # Compute nodes connect to service-port, on peer-bind.
 service-port: 29241
