@@ -61,6 +61,11 @@ record ElasticConsole(Page page, ServerlessCluster cluster) {
     submit(card("Home regions").getByText("Delete"), Map.of());
     submit(card("Other regions").getByText("Delete"), Map.of());
     assertThat(card("Other regions")).containsText("No other regions");
+  }
+
+  /** A fence suspends every table. */
+  void fenceTheRegion() {
+    page.navigate("/regions");
     submit(button("Act as primary"), Map.of());
     submit(button("Fence"), Map.of());
     assertThat(card("Standby region")).containsText("fenced, read-only");

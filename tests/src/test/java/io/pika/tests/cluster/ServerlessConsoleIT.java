@@ -49,6 +49,7 @@ final class ServerlessConsoleIT {
       elastic.rollOutAndBack();
       elastic.relocateAndScale("copy");
       elastic.createRaftTable();
+      elastic.fenceTheRegion();
       replaceObjectStore(page, cluster);
       recoverWalGroup(page, cluster);
       chromium.assertNoComplaints();
