@@ -41,15 +41,15 @@ final class ServerlessConsoleIT {
       wakeAndWrite(page, cluster);
       suspend(page, cluster);
       changeIdleTime(page, cluster);
+      var elastic = new ElasticConsole(page, cluster);
+      elastic.fenceTheRegion();
       branch(page, cluster);
       backUpAndRestore(page, cluster);
       finalizeUpgrade(page);
-      var elastic = new ElasticConsole(page, cluster);
       elastic.editRegions();
       elastic.rollOutAndBack();
       elastic.relocateAndScale("copy");
       elastic.createRaftTable();
-      elastic.fenceTheRegion();
       replaceObjectStore(page, cluster);
       recoverWalGroup(page, cluster);
       chromium.assertNoComplaints();

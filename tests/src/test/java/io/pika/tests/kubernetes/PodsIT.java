@@ -76,7 +76,7 @@ class PodsIT {
     assertThat(api("/tables/dedicated%2Fdb0")).contains("\"runsOn\":\"dedicated\"");
     assertThat(api("/alerts")).doesNotContain("\"error\"", "wal-same-machine");
     assertThat(sandbox.run("ls minio/pika/data")).isNotEmpty();
-    String metrics = "curl -s -H 'Authorization: Bearer %s' http://$(kubectl get pod %s -o jsonpath={.status.podIP}):8221/metrics";
+    final String metrics = "curl -s -H 'Authorization: Bearer %s' http://$(kubectl get pod %s -o jsonpath={.status.podIP}):8221/metrics";
     assertThat(sandbox.run(metrics, "token-for-compute-pods", computePod("shared"))).contains("pika_compute");
     assertThat(sandbox.run(metrics, "token-for-compute-pods", "pika-wal-0")).doesNotContain("pika_wal");
     assertThat(sandbox.run(

@@ -2,6 +2,7 @@ package io.pika.tests.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,13 +41,14 @@ final class Sandbox implements AutoCloseable {
     Path copy = Files.createDirectories(work().resolve("checkout"));
     await(new ProcessBuilder("bash", "-c",
         "git ls-files -zco --exclude-standard | tar --null -T - -cf - | tar -xf - -C \"$0\"",
-        copy.toString()).directory(Tools.ETC.getParent().toFile()), TIMEOUT);
+        copy.toString()).directory(Tools.ETC.resolve("..").toFile()), TIMEOUT);
     await(
         inside("bash", "-c", "bash /src/tests/pods/images.sh pika " + (jars.isEmpty() ? "" : "/src/" + jars)),
         BUILD_TIMEOUT);
   }
 
   /** Runs a bash script in /work, and returns its output. Fails unless all its commands succeed. */
+  @FormatMethod
   String run(String script, Object... arguments) throws IOException, InterruptedException {
     return await(inside("bash", "-euo", "pipefail", "-c", String.format(Locale.ROOT, script, arguments)),
         TIMEOUT);

@@ -21,7 +21,7 @@ public final class ServerBalancer {
   static final long CALM_MS = 30_000;
   static final long INTERVAL_MS = 5_000;
 
-  private record Process(int node, long startedAtMs, boolean ready) {}
+  private record ServerProcess(int node, long startedAtMs, boolean ready) {}
 
   private record Transfer(int group, int from, int to) {}
 
@@ -31,7 +31,7 @@ public final class ServerBalancer {
   private final StateView state;
   private final IntFunction<NodeStatus> statuses;
   private final WalPlanner wal;
-  private List<Process> servers = List.of();
+  private List<ServerProcess> servers = List.of();
   private long dueMs;
   private volatile List<Transfer> transfers = List.of();
 
@@ -42,9 +42,9 @@ public final class ServerBalancer {
   }
 
   public List<Request> plan(long monotonicMs) {
-    List<Process> now = state.nodes().stream()
+    List<ServerProcess> now = state.nodes().stream()
         .filter(node -> node.has(NodeRole.WAL) || node.has(NodeRole.STORAGE))
-        .map(node -> new Process(node.id(), node.startedAtMs(),
+        .map(node -> new ServerProcess(node.id(), node.startedAtMs(),
             node.stays() && statuses.apply(node.id()).isReady()))
         .toList();
     if (!now.equals(servers)) {

@@ -59,7 +59,8 @@ final class S3Clients {
       http.tlsTrustManagersProvider(() -> new TrustManager[]{trust});
     }
     S3ClientBuilder builder = S3Client.builder().region(region(location)).credentialsProvider(credentials)
-        .httpClientBuilder(defaults -> new DroppedConnections(http.buildWithDefaults(defaults), MAX_CONNECTIONS))
+        .httpClientBuilder(
+            defaults -> new DroppedConnections(http.buildWithDefaults(defaults), MAX_CONNECTIONS))
         .addPlugin(LegacyMd5Plugin.create())
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)

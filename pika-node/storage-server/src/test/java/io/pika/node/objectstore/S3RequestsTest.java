@@ -37,15 +37,15 @@ class S3RequestsTest {
 
   @TempDir Path directory;
   private final List<HttpExchange> requests = new CopyOnWriteArrayList<>();
-  private HttpServer server;
+  private final List<HttpServer> servers = new CopyOnWriteArrayList<>();
 
   @AfterEach
   void stop() {
-    server.stop(0);
+    servers.forEach(server -> server.stop(0));
   }
 
-  private S3Location serve(HttpServer created, HttpHandler handler) {
-    server = created;
+  private S3Location serve(HttpServer server, HttpHandler handler) {
+    servers.add(server);
     server.createContext("/", exchange -> {
       exchange.getRequestBody().readAllBytes();
       requests.add(exchange);
@@ -53,7 +53,7 @@ class S3RequestsTest {
     });
     server.start();
     return S3Location.parse("s3://pika",
-        (created instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:" + server.getAddress().getPort(),
+        (server instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:" + server.getAddress().getPort(),
         "us-east-1");
   }
 
