@@ -30,7 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Encrypted tables on MinIO, with latency added to each request. It prints the figures of docs/performance.md. */
 @Soak
 class SlowS3IT {
-  private static final int TABLES = 500;
+  /** A tenant may have 128 active tables. */
+  private static final List<String> TENANTS = List.of("first", "second", "third", "fourth");
+  private static final int TABLES_PER_TENANT = 125;
+  private static final int TABLES = TENANTS.size() * TABLES_PER_TENANT;
   private static final int VALUE_BYTES = 4096;
   private static final int BATCH = 256;
 
@@ -45,7 +48,8 @@ class SlowS3IT {
     s3.createBucket("tables");
     cluster = ServerlessCluster
         .prepare(TestCluster.of(0).node("node-1", "gateway,wal").node("storage-1", "storage")
-            .node("compute-1", "compute").node("compute-2", "compute").nodeHeapMb(688))
+            .node("compute-1", "compute").node("compute-2", "compute").node("compute-3", "compute")
+            .node("compute-4", "compute").nodeHeapMb(688))
         .withEncryption();
     s3.configure(cluster, "tables");
     storage = cluster.nodes(NodeRole.STORAGE).getFirst();
@@ -63,16 +67,23 @@ class SlowS3IT {
   /** One WAL member and dedicated compute, so that no rule stretches the interval of 10 s. */
   @Test
   void fiveHundredWrittenTablesKeepTheirUploadInterval() throws IOException {
-    cluster.startAll().createTenant("acme", "dedicated");
-    IntStream.range(0, TABLES).mapToObj(table -> Map.of("name", "acme/t" + table, "serverless", true))
-        .gather(Gatherers.mapConcurrent(32, body -> cluster.api().post("/tables", body)))
-        .forEach(answer -> answer.good());
+    cluster.startAll();
+    for (String tenant : TENANTS) {
+      cluster.createTenant(tenant, "dedicated");
+      cluster.api().put("/tenants/" + tenant, Map.of("limits", Map.of("tables", 0))).good();
+      IntStream.range(0, TABLES_PER_TENANT)
+          .mapToObj(table -> Map.of("name", tenant + "/t" + table, "serverless", true))
+          .gather(Gatherers.mapConcurrent(32, body -> cluster.api().post("/tables", body)))
+          .forEach(answer -> answer.good());
+    }
     try (RespConnection client = cluster.gateway().connect()) {
       client.timeout(ServerlessCluster.TIMEOUT);
-      Replies.awaitSuccess(client, "AUTH", "acme", TestCluster.passwordOf("acme"));
-      for (int table = 0; table < TABLES; table++) {
-        Replies.awaitSuccess(client, "SELECT", Integer.toString(16 + table));
-        Replies.awaitSuccess(client, "INCR", "count");
+      for (String tenant : TENANTS) {
+        assertThat(client.call("AUTH", tenant, TestCluster.passwordOf(tenant))).isEqualTo(RespValue.OK);
+        for (int table = 0; table < TABLES_PER_TENANT; table++) {
+          assertThat(client.call("SELECT", Integer.toString(16 + table))).isEqualTo(RespValue.OK);
+          assertThat(client.call("INCR", "count").number()).isOne();
+        }
       }
       s3.addLatency(Duration.ofMillis(100));
       writeAll(client, Duration.ofSeconds(40));
@@ -92,11 +103,14 @@ class SlowS3IT {
     long endNanos = System.nanoTime() + duration.toNanos();
     while (System.nanoTime() < endNanos) {
       long startNanos = System.nanoTime();
-      for (int table = 0; table < TABLES; table++) {
-        client.send("SELECT", Integer.toString(16 + table));
-        client.send("INCR", "count");
+      for (String tenant : TENANTS) {
+        client.send("AUTH", tenant, TestCluster.passwordOf(tenant));
+        for (int table = 0; table < TABLES_PER_TENANT; table++) {
+          client.send("SELECT", Integer.toString(16 + table));
+          client.send("INCR", "count");
+        }
       }
-      readAll(client, 2 * TABLES);
+      readAll(client, TENANTS.size() + 2 * TABLES);
       lagSeconds = Math.max(lagSeconds, metric("pika_storage_upload_lag_seconds"));
       Pause.millis(Math.max(0, 1000 - millisSince(startNanos)));
     }
