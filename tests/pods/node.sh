@@ -76,7 +76,7 @@ control_plane() {
   cat > Corefile <<EOF
 cluster.local {
   kubernetes cluster.local {
-    kubeconfig ~/.kube/config
+    kubeconfig $HOME/.kube/config
     ttl 30
   }
 }
