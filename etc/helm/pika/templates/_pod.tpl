@@ -49,7 +49,7 @@ automountServiceAccountToken: {{ eq .role "manager" }}
 enableServiceLinks: false
 imagePullSecrets: {{ toJson $values.image.pullSecrets }}
 # Longer than shutdown-timeout, so that a node can hand over its work.
-terminationGracePeriodSeconds: 60
+terminationGracePeriodSeconds: {{ eq .role "compute" | ternary 100 60 }}
 securityContext:
   runAsNonRoot: true
   runAsUser: 10001

@@ -116,6 +116,8 @@ raft-port: 28221
 {{- end }}
 {{- if eq .role "compute" }}
 compute-ticket-file: /secrets/ticket/ticket
+# An evicted pod serves until its successor has started.
+shutdown-timeout: 90s
 {{- if $values.compute.metricsSecret }}
 admin-bind: 0.0.0.0
 admin-token-file: /secrets/metrics/metrics-token

@@ -184,10 +184,12 @@ final class PoolSizer {
         .anyMatch(table -> table.asServerless().phase() == Phase.SUSPENDING)) {
       return true;
     }
-    return hasProvisioner()
-        ? assigned() < options.maxComputeNodes()
-            && (options.provisioner().error().isEmpty() || target.size() > 1)
-        : nowMs.getAsLong() - lastRemovalMs < RESTART_MS;
+    return hasProvisioner() ? canStartNodes() : nowMs.getAsLong() - lastRemovalMs < RESTART_MS;
+  }
+
+  synchronized boolean canStartNodes() {
+    return hasProvisioner() && assigned() < options.maxComputeNodes()
+        && (options.provisioner().error().isEmpty() || target.size() > 1);
   }
 
   /** Why there is no idle node, if there is none. Clients see it, so the provisioner's paths and log lines stay out. */

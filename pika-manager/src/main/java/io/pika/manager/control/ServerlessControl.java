@@ -139,6 +139,10 @@ public final class ServerlessControl {
         || (sizer.canReplaceNodes() && idleTenants.anyMaySuspend());
   }
 
+  boolean canStartNodes() {
+    return sizer.canStartNodes();
+  }
+
   /** Empty if the report is stale or changes nothing durable. */
   public Optional<Request> requestFor(ComputeReport report) {
     Optional<Request> request = computeReports.requestFor(report);

@@ -87,7 +87,7 @@ final class PodPool {
       try {
         if (isDue(pool.revision(), nowMs)) {
           reap(pool.revision(), nodes, nowMs);
-          resize(pool, nowMs);
+          resize(pool, nodes, nowMs);
         }
       } catch (KubernetesClientException failure) {
         fail(pool.revision(), "cannot provision compute pods: " + Release.describe(failure), nowMs);
@@ -132,9 +132,15 @@ final class PodPool {
     }
   }
 
-  private void resize(Provisioner.Pool pool, long nowMs) {
+  private void resize(Provisioner.Pool pool, Nodes nodes, long nowMs) {
     List<Tracked> live = live(pool.revision());
-    int missing = pool.processes() - live.size();
+    // The wanted number includes the nodes that are still handing over their tables.
+    int stopping = (int) pods.values().stream()
+        .filter(each -> each.deleted && !PodStates.hasEnded(each.pod)
+            && PodStates.revision(each.pod).equals(pool.revision())
+            && nodes.registered().contains(PodStates.name(each.pod)))
+        .count();
+    int missing = pool.processes() - live.size() - stopping;
     // Only stuck pods: any other may be registering right now.
     live.stream().filter(each -> !each.joined && PodStates.problem(each.pod).isPresent())
         .limit(Math.max(0, -missing)).forEach(this::delete);

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -54,9 +55,16 @@ public final class NodeLifecycle {
         .toList();
   }
 
-  /** Suspends the tables that stopping compute nodes write and cannot hand over. The next command wakes them elsewhere. */
-  public List<Request> suspensions() {
-    return stoppingNodes().flatMap(node -> state.tablesOfCompute(node.id()).stream()
+  /**
+   * Suspends the tables that stopping compute nodes write and cannot hand over. The next command wakes them elsewhere.
+   *
+   * @param canStartNodes whether a successor can still be started, for the nodes that have time to wait for one
+   */
+  public List<Request> suspensions(BooleanSupplier canStartNodes) {
+    return stoppingNodes()
+        .filter(node -> !observations.status(node.id()).heartbeat().getCanAwaitSuccessor()
+            || !canStartNodes.getAsBoolean())
+        .flatMap(node -> state.tablesOfCompute(node.id()).stream()
         .filter(table -> table.rangeOf(node.id()).isPresent() && table.layout().handover() == null))
         .filter(this::mustSuspend)
         .<Request>map(table -> new Request.AdvanceActivation(table.id(), table.epoch(),

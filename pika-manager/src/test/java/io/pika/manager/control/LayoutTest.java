@@ -244,6 +244,30 @@ final class LayoutTest {
   }
 
   @Test
+  void aStoppingWriterWithTimeToSpareServesUntilASuccessorHasStarted() throws Exception {
+    sim.node(FIRST).canAwaitSuccessor = true;
+    sim.node(FIRST).stopping = true;
+    sim.run(30_000);
+    assertThat(writers()).containsExactly(FIRST);
+    assertThat(sim.phase(shop)).isEqualTo(Phase.ACTIVE);
+
+    sim.fillPool(1);
+    sim.settle(shop);
+
+    assertThat(writers()).containsExactly(5);
+  }
+
+  @Test
+  void aStoppingWriterDoesNotWaitForNodesThatCannotStart() throws Exception {
+    sim.provisioner.error = "the image is missing";
+    sim.node(FIRST).canAwaitSuccessor = true;
+
+    terminate(FIRST);
+
+    assertThat(sim.phase(shop)).isEqualTo(Phase.SUSPENDED);
+  }
+
+  @Test
   void wakesFallBackToAnotherRevisionAndARolloutMovesFourTablesAtATime() throws Exception {
     sim.accepted(new DeploymentRequest.AddRevision(new Rollout.Revision("v2", "")));
     sim.accepted(new DeploymentRequest.RollOut(new Rollout.Rule("v2", 100, "", "")));

@@ -63,6 +63,18 @@ final class PodPoolTest {
   }
 
   @Test
+  void anEvictedPodCountsUntilItsNodeIsGone() {
+    reconcile(1, 0);
+    nodes.registered().add("p1");
+    server.pods.get("p1").getMetadata().setDeletionTimestamp("2027-01-01T00:00:00Z");
+    reconcile(1, 0);
+    assertThat(server.created).isEqualTo(1);
+    nodes.registered().clear();
+    reconcile(1, 0);
+    assertThat(server.created).isEqualTo(2);
+  }
+
+  @Test
   void releasedAndRemovedPodsAreReplacedAtOnce() {
     reconcile(2, 0);
     nodes.registered().addAll(List.of("p1", "p2"));

@@ -22,12 +22,18 @@ record GracefulShutdown(Lifecycle lifecycle, Roles roles, PeerStats forwarded, I
   private static final Duration POLL = Duration.ofMillis(10);
   /** Short, because requests for slots without another replica never stop coming. */
   private static final Duration FORWARDED_TIMEOUT = Duration.ofSeconds(1);
+  /** The end of the timeout, which is kept for a handover or a suspend. */
+  private static final Duration HANDOVER_TIME = Duration.ofSeconds(20);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration STREAMING_TIMEOUT = Duration.ofSeconds(3);
 
   void run() throws InterruptedException {
+    Duration spare = timeout.compareTo(HANDOVER_TIME) > 0 ? timeout.minus(HANDOVER_TIME) : Duration.ZERO;
+    lifecycle.allowWaitForSuccessor(spare.isPositive());
     lifecycle.beginShutdown();
-    await(() -> lifecycle.blocker().isEmpty(), timeout);
+    await(() -> lifecycle.blocker().isEmpty(), spare);
+    lifecycle.allowWaitForSuccessor(false);
+    await(() -> lifecycle.blocker().isEmpty(), timeout.minus(spare));
     lifecycle.blocker()
         .ifPresent(what -> LOG.warn("shutdown-timeout has passed; stopping without waiting for {}", what));
     roles.transferWalLeadership();

@@ -4,7 +4,6 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.core.grpc.RefusalCounters;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
-import io.pika.core.model.PasswordHash;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
@@ -66,7 +65,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,9 +90,7 @@ final class Roles implements AutoCloseable {
   private final List<Runnable> closers = new ArrayList<>();
   /** Used only through {@link #guarded}. */
   private final @Nullable ObjectStore objects;
-  /** Until it is compiled, a hash takes six times as long, and the clients of a replaced gateway all log in at once. */
-  private final Thread firstPasswordHash = Thread.ofPlatform().daemon().name("password-warm-up")
-      .unstarted(() -> PasswordHash.hash("warm-up", new SecureRandom()));
+  private final PasswordWarmUp passwordWarmUp = new PasswordWarmUp();
   private @Nullable GuardedObjectStore guarded;
   private @Nullable CommitPath commitPath;
 
@@ -182,7 +178,7 @@ final class Roles implements AutoCloseable {
     metrics.add(node.server().transactionMetrics());
     metrics.add(refusals);
     if (profile.roles().equals(Set.of(NodeRole.GATEWAY))) {
-      firstPasswordHash.start();
+      passwordWarmUp.start();
     }
     if (isCompute() || profile.servicePort() != 0) {
       startServerless(node);
@@ -383,9 +379,7 @@ final class Roles implements AutoCloseable {
   }
 
   Optional<String> readinessBlocker() {
-    return firstPasswordHash.isAlive()
-        ? Optional.of("the password check to warm up")
-        : walServer().flatMap(WalServer::readinessBlocker);
+    return passwordWarmUp.readinessBlocker().or(() -> walServer().flatMap(WalServer::readinessBlocker));
   }
 
   private Optional<WalServer> walServer() {

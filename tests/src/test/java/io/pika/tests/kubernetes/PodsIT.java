@@ -108,7 +108,7 @@ class PodsIT {
         .containsOnly("pika:second");
   }
 
-  /** As in a drain, only the disruption budget holds back the next pod of a role. That of compute cannot count missing pods, so the test waits. */
+  /** As in a drain, only the disruption budget holds back the next pod of a role. */
   @Test
   @Order(4)
   void eachPodIsEvictedInTurn() throws Exception {
@@ -119,9 +119,6 @@ class PodsIT {
           () -> {
             for (String pod : pods) {
               sandbox.run("bash /src/tests/pods/evict.sh %s", pod.substring("pod/".length()));
-              if (role.equals("compute")) {
-                awaitRollout();
-              }
             }
             return awaitRollout();
           });
@@ -157,6 +154,7 @@ class PodsIT {
         longestSeconds(seen, "pause"),
         ofKind(seen, "error").size(), ofKind(seen, "disconnected").size(),
         longestSeconds(seen, "reconnect")));
+    System.out.println(report.getLast());
     assertThat(ofKind(seen, "wrong")).as(name).isEmpty();
     assertThat(ofKind(seen, "error")).as(name).isEmpty();
     if (gateways == Gateways.STAY) {

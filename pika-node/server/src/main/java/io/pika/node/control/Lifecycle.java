@@ -19,6 +19,7 @@ public final class Lifecycle {
   private final Runnable heartbeatNow;
   private Phase phase = Phase.STARTING;
   private String waitFor = UNANSWERED;
+  private boolean canAwaitSuccessor;
   /** Consecutive failed calls. Starts at the limit: no manager has answered yet. */
   private int failures = MAX_FAILURES;
 
@@ -31,6 +32,11 @@ public final class Lifecycle {
     phase = Phase.STOPPING;
     waitFor = UNANSWERED;
     heartbeatNow.run();
+  }
+
+  /** Whether the manager may keep this stopping node's tables on it until a new node has started. */
+  public synchronized void allowWaitForSuccessor(boolean allowed) {
+    canAwaitSuccessor = allowed;
   }
 
   /** What the current phase waits for. */
@@ -46,7 +52,8 @@ public final class Lifecycle {
   synchronized boolean isStopping() { return phase == Phase.STOPPING; }
 
   synchronized HeartbeatRequest.Builder report(HeartbeatRequest.Builder heartbeat) {
-    return heartbeat.setStarting(phase == Phase.STARTING).setStopping(isStopping());
+    return heartbeat.setStarting(phase == Phase.STARTING).setStopping(isStopping())
+        .setCanAwaitSuccessor(canAwaitSuccessor);
   }
 
   synchronized void registered() {
