@@ -43,6 +43,11 @@
 #tls-cert-file: ""
 #tls-key-file: ""
 
+# The HTTP API (docs/http-api.md), on bind and on tls-bind.
+#http-port: 0
+#https-port: 0
+#announce-http-url: ""                           # what connection details show, such as the URL of a reverse proxy
+
 # Relays to and from the gateways of other regions (docs/gateway.md#regions).
 #region-secret-file: ""
 #region-ca-file: ""

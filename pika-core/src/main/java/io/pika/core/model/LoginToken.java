@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A user name and its password in one string, for clients that can send only a password. It is as secret as the password, and ends with it.
@@ -14,6 +15,16 @@ import java.util.Optional;
  */
 public record LoginToken(String user, Bytes password) {
   private static final String PREFIX = "pikat_";
+
+  /**
+   * The user name of a login to one table.
+   *
+   * @param tenant null for the default tenant
+   * @param aclUser null for the password of the table or its tenant
+   */
+  public static String userOf(@Nullable String tenant, @Nullable String aclUser, String table) {
+    return (tenant == null ? "" : tenant + "/") + (aclUser == null ? "" : aclUser + "@") + table;
+  }
 
   public String encode() {
     byte[] name = user.getBytes(StandardCharsets.UTF_8);

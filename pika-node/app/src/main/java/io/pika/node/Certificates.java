@@ -40,7 +40,7 @@ record Certificates(@Nullable ClientTls clients, @Nullable PeerTls peers, @Nulla
           settings.get(NodeSettings.TLS_KEY_FILE),
           System::nanoTime);
     } catch (IOException unusable) {
-      throw unusable("tls-port needs tls-cert-file and tls-key-file", unusable);
+      throw unusable("tls-port or https-port needs tls-cert-file and tls-key-file", unusable);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.pika.node;
 
+import io.pika.core.rpc.ClientEndpoint;
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
 import io.pika.node.settings.NodeSettings;
@@ -18,8 +19,11 @@ import java.util.List;
  *
  * @param clients one for each address of {@code bind}, all with the same port
  * @param encrypted the same with TLS; none: there is no such port
+ * @param http of the HTTP API, and {@code https} with TLS; none: there is no such port
  */
-record Listeners(List<InetSocketAddress> clients, List<InetSocketAddress> encrypted, InetSocketAddress peers,
+record Listeners(List<InetSocketAddress> clients, List<InetSocketAddress> encrypted,
+    List<InetSocketAddress> http,
+    List<InetSocketAddress> https, InetSocketAddress peers,
     InetSocketAddress admin) {
   static Listeners of(Settings settings) throws StartException {
     List<InetAddress> clientHosts = clientHosts(settings, NodeSettings.BIND);
@@ -35,7 +39,9 @@ record Listeners(List<InetSocketAddress> clients, List<InetSocketAddress> encryp
       clients.add(free(NodeSettings.PORT, host, clientPort));
       clientPort = clients.getLast().getPort();
     }
-    return new Listeners(clients, encrypted(settings, clientHosts),
+    return new Listeners(clients, encrypted(settings, NodeSettings.TLS_PORT, clientHosts),
+        optional(settings, NodeSettings.HTTP_PORT, clientHosts),
+        encrypted(settings, NodeSettings.HTTPS_PORT, clientHosts),
         free(NodeSettings.PEER_PORT, peerHost, settings.get(NodeSettings.PEER_PORT)),
         free(NodeSettings.ADMIN_PORT, adminHost, settings.get(NodeSettings.ADMIN_PORT)));
   }
@@ -52,18 +58,38 @@ record Listeners(List<InetSocketAddress> clients, List<InetSocketAddress> encryp
     return hosts.stream().distinct().toList();
   }
 
-  private static List<InetSocketAddress> encrypted(Settings settings, List<InetAddress> bind)
+  private static List<InetSocketAddress> encrypted(Settings settings, Setting<Integer> port,
+      List<InetAddress> bind)
       throws StartException {
-    int port = settings.get(NodeSettings.TLS_PORT);
-    List<InetSocketAddress> encrypted = new ArrayList<>();
-    if (port != 0) {
-      for (InetAddress host : settings.get(NodeSettings.TLS_BIND).isBlank()
-          ? bind
-          : clientHosts(settings, NodeSettings.TLS_BIND)) {
-        encrypted.add(free(NodeSettings.TLS_PORT, host, port));
-      }
+    return optional(settings, port, settings.get(port) == 0 || settings.get(NodeSettings.TLS_BIND).isBlank()
+        ? bind
+        : clientHosts(settings, NodeSettings.TLS_BIND));
+  }
+
+  private static List<InetSocketAddress> optional(Settings settings, Setting<Integer> port,
+      List<InetAddress> hosts)
+      throws StartException {
+    List<InetSocketAddress> addresses = new ArrayList<>();
+    for (InetAddress host : settings.get(port) == 0 ? List.<InetAddress>of() : hosts) {
+      addresses.add(free(port, host, settings.get(port)));
     }
-    return encrypted;
+    return addresses;
+  }
+
+  boolean usesTls() {
+    return !encrypted.isEmpty() || !https.isEmpty();
+  }
+
+  /** What connection details show. They prefer TLS. */
+  ClientEndpoint endpoint(Settings settings) throws StartException {
+    boolean tls = !encrypted.isEmpty();
+    int announced = settings.get(tls ? NodeSettings.ANNOUNCE_TLS_PORT : NodeSettings.ANNOUNCE_PORT);
+    String host = settings.get(NodeSettings.ANNOUNCE_HOST);
+    return ClientEndpoint.newBuilder().setHost(host.isEmpty() ? advertisedHost(settings) : host).setTls(tls)
+        .setPort(announced == 0 ? (tls ? encrypted : clients).getFirst().getPort() : announced)
+        .setTenantDomain(settings.get(NodeSettings.TENANT_DOMAIN)).setHttpTls(!https.isEmpty())
+        .setHttpPort(settings.get(https.isEmpty() ? NodeSettings.HTTP_PORT : NodeSettings.HTTPS_PORT))
+        .setHttpUrl(settings.get(NodeSettings.ANNOUNCE_HTTP_URL)).build();
   }
 
   /** By which others reach this node. */

@@ -5,6 +5,7 @@ import io.pika.core.disk.DiskProbe;
 import io.pika.core.disk.LogOutput;
 import io.pika.core.model.NodeRole;
 import io.pika.core.net.NewAddresses;
+import io.pika.core.rpc.ClientEndpoint;
 import io.pika.core.settings.NodeMemory;
 import io.pika.core.settings.ProcessArguments;
 import io.pika.core.settings.ProcessArguments.Switch;
@@ -137,7 +138,7 @@ public final class NodeMain implements AutoCloseable {
     Listeners listeners = Listeners.of(settings);
     Roles roles = new Roles(settings, listeners, colocation);
     Secrets secrets = Secrets.read(settings);
-    Certificates certificates = Certificates.read(settings, !listeners.encrypted().isEmpty());
+    Certificates certificates = Certificates.read(settings, listeners.usesTls());
     CompletableFuture<ManagerClient> manager = reachManager(settings, secrets, certificates.manager());
 
     NodeMemory memory = ProcessMemory.shares(settings);
@@ -169,6 +170,10 @@ public final class NodeMain implements AutoCloseable {
         startedAtMs, System::nanoTime));
     heartbeatNow = control::heartbeatNow;
     control.reporting(facts::reportDisk);
+    if (!roles.isCompute()) {
+      ClientEndpoint endpoint = listeners.endpoint(settings);
+      control.reporting(heartbeat -> heartbeat.setEndpoint(endpoint));
+    }
     control.ending(how -> endByOrder(how, roles, end));
     NodeAdmin admin = closing(listenForAdmin(listeners, secrets));
     if (switches.contains(DISCARD_REPLICATED)) {
@@ -389,6 +394,12 @@ public final class NodeMain implements AutoCloseable {
     }
     for (InetSocketAddress address : listeners.encrypted()) {
       listen(NodeSettings.TLS_PORT.name(), address, each -> server.listen(each, tls));
+    }
+    for (InetSocketAddress address : listeners.http()) {
+      listen(NodeSettings.HTTP_PORT.name(), address, each -> server.listenForHttp(each, null));
+    }
+    for (InetSocketAddress address : listeners.https()) {
+      listen(NodeSettings.HTTPS_PORT.name(), address, each -> server.listenForHttp(each, tls));
     }
   }
 

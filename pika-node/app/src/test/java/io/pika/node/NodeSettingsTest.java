@@ -23,6 +23,8 @@ class NodeSettingsTest {
       port: 9221
       tls-port: 0
       tls-bind:
+      http-port: 0
+      https-port: 0
       tenant-domain:
       proxy-protocol-from:
       region-secret-file:
@@ -39,6 +41,7 @@ class NodeSettingsTest {
       announce-host:
       announce-port: 0
       announce-tls-port: 0
+      announce-http-url:
       zone:
       host-label:
       revision:

@@ -6,14 +6,18 @@ import static io.pika.proxy.protocol.Flag.DENYOOM;
 import static io.pika.proxy.protocol.Flag.LOADING;
 import static io.pika.proxy.protocol.Flag.NOSCRIPT;
 import static io.pika.proxy.protocol.Flag.NO_ASYNC_LOADING;
+import static io.pika.proxy.protocol.Flag.NO_MULTI;
 import static io.pika.proxy.protocol.Flag.PUBSUBS;
 import static io.pika.proxy.protocol.Flag.READS;
+import static io.pika.proxy.protocol.Flag.SKIP_MONITOR;
+import static io.pika.proxy.protocol.Flag.SKIP_SLOWLOG;
 import static io.pika.proxy.protocol.Flag.STALE;
 import static io.pika.proxy.protocol.Flag.WRITES;
 import static io.pika.proxy.protocol.Flag.is;
 import static io.pika.proxy.protocol.Group.CLUSTERS;
 import static io.pika.proxy.protocol.Group.CONNECTIONS;
 import static io.pika.proxy.protocol.Group.GENERIC;
+import static io.pika.proxy.protocol.Group.PIKA;
 import static io.pika.proxy.protocol.Group.PUB_SUB;
 import static io.pika.proxy.protocol.Group.PUB_SUB_HELP;
 import static io.pika.proxy.protocol.Group.SCRIPTS;
@@ -57,6 +61,7 @@ public enum SubCommand {
   ACL_LIST(Command.ACL, ON_SESSION, SERVERS, 2, is(ADMIN, NOSCRIPT, LOADING, STALE)),
   ACL_LOAD(Command.ACL, USERS, SERVERS, 2, is(ADMIN, NOSCRIPT, LOADING, STALE)),
   ACL_LOG(Command.ACL, ON_SESSION, SERVERS, -2, is(ADMIN, NOSCRIPT, LOADING, STALE)),
+  ACL_RESTTOKEN(Command.ACL, ON_SESSION, PIKA, 4, is(NOSCRIPT, SKIP_MONITOR, SKIP_SLOWLOG, NO_MULTI)),
   ACL_SAVE(Command.ACL, USERS, SERVERS, 2, is(ADMIN, NOSCRIPT, LOADING, STALE)),
   ACL_SETUSER(Command.ACL, ON_SESSION, SERVERS, -3, is(ADMIN, NOSCRIPT, LOADING, STALE)),
   ACL_USERS(Command.ACL, ON_SESSION, SERVERS, 2, is(ADMIN, NOSCRIPT, LOADING, STALE)),

@@ -30,7 +30,7 @@ public final class CommandSpans {
 
   private static KeySpan ofScan(byte[][] args) {
     KeySpan span = KeySpan.ALL;
-    for (int i = 2; i + 1 < args.length; i += 2) {
+    for (int i = 2; i + 1 < args.length; i += ScanWalk.optionLength(args[i])) {
       if (new String(args[i], StandardCharsets.ISO_8859_1).equalsIgnoreCase("MATCH")) {
         span = KeySpan.matching(args[i + 1]);
       }

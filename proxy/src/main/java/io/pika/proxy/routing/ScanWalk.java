@@ -49,13 +49,18 @@ final class ScanWalk implements RangeRouter.Answers {
   /** Only a sound one: what is not, the first leader refuses in Redis's words. */
   private static int countAt(byte[][] command) {
     int at = 0;
-    for (int i = 2; i + 1 < command.length; i += 2) {
+    for (int i = 2; i + 1 < command.length; i += optionLength(command[i])) {
       boolean isCount = new String(command[i], StandardCharsets.ISO_8859_1).equalsIgnoreCase("COUNT");
       if (isCount && Numbers.isLong(command[i + 1])) {
         at = i + 1;
       }
     }
     return at;
+  }
+
+  /** In arguments. */
+  static int optionLength(byte[] option) {
+    return new String(option, StandardCharsets.ISO_8859_1).equalsIgnoreCase("WITHTYPE") ? 1 : 2;
   }
 
   void start() {

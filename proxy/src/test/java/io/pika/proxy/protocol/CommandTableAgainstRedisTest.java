@@ -50,9 +50,9 @@ class CommandTableAgainstRedisTest {
     List<String> rows = Stream.concat(Stream.of(Command.values()).map(Command::redisName),
         Stream.of(SubCommand.values()).map(SubCommand::redisName)).toList();
     assertThat(rows).containsAll(names);
-    List<String> pika = Stream.of(Command.values())
+    List<String> pika = Stream.concat(Stream.of(Command.values())
         .filter(row -> row.spec().group() == Group.PIKA || NOT_IN_A_PLAIN_SERVER.contains(row))
-        .map(Command::redisName).toList();
+        .map(Command::redisName), Stream.of(SubCommand.ACL_RESTTOKEN.redisName())).toList();
     Set<String> ours = new TreeSet<>(rows);
     names.forEach(ours::remove);
     assertThat(names).doesNotContainAnyElementsOf(newerRows());
@@ -135,7 +135,9 @@ class CommandTableAgainstRedisTest {
     return Stream.concat(
         Stream.of(Command.values()).map(Command::spec)
             .filter(spec -> spec.group() == Group.PIKA || spec.group() == Group.SENTINELS),
-        Command.SENTINEL.subCommands().stream().map(SubCommand::spec)).map(CommandSpec::redisName).toList();
+        Stream.concat(Command.SENTINEL.subCommands().stream(), Stream.of(SubCommand.ACL_RESTTOKEN))
+            .map(SubCommand::spec))
+        .map(CommandSpec::redisName).toList();
   }
 
   private static List<CommandSpec> rows() {
@@ -143,7 +145,7 @@ class CommandTableAgainstRedisTest {
         .filter(row -> !NOT_IN_A_PLAIN_SERVER.contains(row))
         .flatMap(
             row -> Stream.concat(Stream.of(row.spec()), row.subCommands().stream().map(SubCommand::spec)))
-        .filter(row -> !CommandDocs.of(row).isAfterRedis70())
+        .filter(row -> !CommandDocs.of(row).isAfterRedis70() && !row.equals(SubCommand.ACL_RESTTOKEN.spec()))
         .toList();
   }
 
@@ -194,7 +196,8 @@ class CommandTableAgainstRedisTest {
         && item.toString().startsWith("["));
     if (subCommands) {
       List<String> newer = newerRows();
-      normal.removeIf(item -> item instanceof List<?> row && newer.contains(row.getFirst()));
+      normal.removeIf(item -> item instanceof List<?> row
+          && (newer.contains(row.getFirst()) || rowsOfPika().contains(row.getFirst())));
       normal.sort(Comparator.comparing(Object::toString));
     }
     return normal;

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +58,7 @@ final class CommitQueue {
   private boolean aborted;
   /** Why the last append failed; null if it succeeded. */
   private volatile @Nullable String outage;
+  private volatile UnaryOperator<String> wording = UnaryOperator.identity();
   private volatile Reply.@Nullable Err full;
 
   /**
@@ -74,6 +76,10 @@ final class CommitQueue {
     this.clock = clock;
     this.timeout = timeout;
     this.leaseEndNanos = nanoTime.getAsLong();
+  }
+
+  void wordCauses(UnaryOperator<String> forClients) {
+    wording = forClients;
   }
 
   void limitUncommitted(long bytes) {
@@ -113,7 +119,7 @@ final class CommitQueue {
   Reply.@Nullable Err writeRefusal() {
     String cause = outage;
     if (cause != null) {
-      return Reply.error("CLUSTERDOWN " + cause + "; nothing was changed");
+      return Reply.error("CLUSTERDOWN " + wording.apply(cause) + "; nothing was changed");
     }
     return full == null && uncommittedBytes.getAsLong() > maxUncommittedBytes ? BEHIND : full;
   }
@@ -194,8 +200,10 @@ final class CommitQueue {
     long expiredUpTo = clock.nanos() - clock.extensionNanos();
     List<Waiter> late = take(waiter -> waiter.deadlineNanos() - expiredUpTo <= 0);
     if (!late.isEmpty()) {
-      settle(late, Reply.error("IOERR " + Objects.requireNonNullElse(outage, "no WAL quorum answered in time")
-          + "; the outcome of a write is unknown"));
+      settle(late,
+          Reply.error(
+              "IOERR " + wording.apply(Objects.requireNonNullElse(outage, "no WAL quorum answered in time"))
+                  + "; the outcome of a write is unknown"));
     }
     return late.size();
   }

@@ -1,15 +1,18 @@
 package io.pika.node.compute;
 
+import io.pika.core.model.Table;
 import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.log.TableFrames;
 import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.routing.RouteErrors;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,8 @@ public final class CommitQueues implements Followers {
     this(nanoTime, TimeoutClock.of(nanoTime), timeout);
   }
 
+  private volatile IntFunction<@Nullable Table> known = _ -> null;
+
   /** Leases are measured by {@code nanoTime}, and timeouts by the clock. */
   public CommitQueues(LongSupplier nanoTime, TimeoutClock clock, Duration timeout) {
     this.nanoTime = nanoTime;
@@ -51,6 +56,7 @@ public final class CommitQueues implements Followers {
   /** Refuses all writes while this cluster is a standby or fenced. */
   public void follow(Topology topology) {
     readOnly = () -> topology.config().role().isReadOnly();
+    known = topology::table;
   }
 
   TimeoutClock clock() {
@@ -62,6 +68,7 @@ public final class CommitQueues implements Followers {
     CommitQueue queue = new CommitQueue(frames::endPosition, frames::unshippedBytes, frames::wakeReader,
         nanoTime, clock, timeout);
     queue.limitUncommitted(maxUncommittedBytes);
+    queue.wordCauses(cause -> RouteErrors.causeFor(known.apply(table), cause));
     Latest previous = tables.get(table);
     long from = previous != null && previous.queue.isSealed() ? previous.fromPosition : frames.endPosition();
     tables.put(table, new Latest(queue, from, walMembers / 2 + 1));

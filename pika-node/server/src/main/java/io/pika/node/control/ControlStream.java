@@ -57,6 +57,10 @@ final class ControlStream implements AutoCloseable {
   private final ExecutorService twinOrders = oneThread("twin-orders", MOST_ASIDE);
   private final ExecutorService measurements = oneThread("slot-load", MOST_QUESTIONS);
   private final ExecutorService asked = oneThread("question", MOST_QUESTIONS);
+  /** The manager sends far fewer at a time. */
+  private final ExecutorService commands = new ThreadPoolExecutor(0, 128, 10, TimeUnit.SECONDS,
+      new SynchronousQueue<>(), Thread.ofVirtual().name("console-batch").factory(),
+      new ThreadPoolExecutor.DiscardPolicy());
   private final ExecutorService backupPolls = new ThreadPoolExecutor(0, MAX_BACKUP_POLLS, 10,
       TimeUnit.SECONDS, new SynchronousQueue<>(), Thread.ofVirtual().name("backup-poll").factory(),
       new ThreadPoolExecutor.DiscardPolicy());
@@ -161,6 +165,7 @@ final class ControlStream implements AutoCloseable {
           case BACKUP -> backupPolls.execute(() -> carryOut(line, order));
           case SLOT_LOAD -> measurements.execute(() -> carryOut(line, order));
           case TWINS -> twinOrders.execute(() -> carryOut(line, order));
+          case COMMANDS -> commands.execute(() -> carryOut(line, order));
           case SLOW_LOG, HOT_KEYS, BIG_KEYS -> asked.execute(() -> carryOut(line, order));
           case POSITIONS, WITHDRAW, ORDER_NOT_SET ->
             write(line, NodeWord.newBuilder().setAnswer(answer(order)));
@@ -216,7 +221,7 @@ final class ControlStream implements AutoCloseable {
             : answer.setBackup(service.poll(order.getBackup())).build();
       }
       case TWINS -> answer(order.getTwins(), answer);
-      case SLOW_LOG, HOT_KEYS, BIG_KEYS, SLOT_LOAD -> answerPeople(order, answer);
+      case SLOW_LOG, HOT_KEYS, BIG_KEYS, SLOT_LOAD, COMMANDS -> answerPeople(order, answer);
       case END, ORDER_NOT_SET ->
         answer.setRefusal("this node's version does not support the command").build();
     };
@@ -242,7 +247,7 @@ final class ControlStream implements AutoCloseable {
     }
   }
 
-  private OrderAnswer answerPeople(Order order, OrderAnswer.Builder answer) {
+  private OrderAnswer answerPeople(Order order, OrderAnswer.Builder answer) throws InterruptedException {
     Questions answered = questions;
     if (answered == null) {
       return answer.setRefusal("the node is still starting").build();
@@ -250,6 +255,8 @@ final class ControlStream implements AutoCloseable {
     try {
       if (order.hasSlowLog()) {
         answer.setSlowLog(answered.slowLog(order.getSlowLog()));
+      } else if (order.hasCommands()) {
+        answer.setCommands(answered.commands(order.getCommands()));
       } else if (order.hasSlotLoad()) {
         answer.setSlotLoad(loads.apply(order.getSlotLoad()));
       } else if (order.hasHotKeys()) {
@@ -301,6 +308,7 @@ final class ControlStream implements AutoCloseable {
     asked.shutdownNow();
     measurements.shutdownNow();
     backupPolls.shutdownNow();
+    commands.shutdownNow();
     twinOrders.shutdownNow();
     if (thread != null) {
       thread.interrupt();

@@ -2,6 +2,8 @@ package io.pika.node.control;
 
 import io.pika.core.rpc.BigKeysAnswer;
 import io.pika.core.rpc.BigKeysOrder;
+import io.pika.core.rpc.CommandsAnswer;
+import io.pika.core.rpc.CommandsOrder;
 import io.pika.core.rpc.HotKeysAnswer;
 import io.pika.core.rpc.HotKeysOrder;
 import io.pika.core.rpc.SlowLogAnswer;
@@ -14,4 +16,7 @@ public interface Questions {
   HotKeysAnswer hotKeys(HotKeysOrder order);
 
   BigKeysAnswer bigKeys(BigKeysOrder order);
+
+  /** The exception: these may write, take many seconds, and run side by side. */
+  CommandsAnswer commands(CommandsOrder order) throws InterruptedException;
 }

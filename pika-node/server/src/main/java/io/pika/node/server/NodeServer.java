@@ -26,6 +26,8 @@ import io.pika.node.engine.scan.RangeExecutor;
 import io.pika.node.gateway.ExpiryEventWakes;
 import io.pika.node.gateway.GatewayMetrics;
 import io.pika.node.gateway.discovery.ClusterView;
+import io.pika.node.gateway.http.ConsoleCommands;
+import io.pika.node.gateway.http.HttpApi;
 import io.pika.node.idle.TableActivity;
 import io.pika.node.isolation.WorkerShares;
 import io.pika.node.notification.event.CountedReads;
@@ -47,12 +49,14 @@ import io.pika.node.server.auth.TableUsers;
 import io.pika.node.server.connection.BlockingDispatcher;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.ClientConnections;
+import io.pika.node.server.connection.ClientProtocol;
 import io.pika.node.server.connection.ClientServer;
 import io.pika.node.server.connection.ClientTls;
 import io.pika.node.server.connection.Dispatcher;
 import io.pika.node.server.connection.EventLoopBatcher;
 import io.pika.node.server.connection.Observers;
 import io.pika.node.server.connection.OutputBudget;
+import io.pika.node.server.connection.RespProtocol;
 import io.pika.node.server.connection.ServerContext;
 import io.pika.node.server.connection.TableSwitches;
 import io.pika.node.server.connection.Transactions;
@@ -173,6 +177,8 @@ public final class NodeServer implements AutoCloseable {
   private final ReplicaServer replicas;
   private final ServerContext context;
   private final ClientServer clients;
+  private final HttpApi http;
+  private final ConsoleCommands console;
   private final LoadMeter load;
   private final Meters meters;
   /** One, unless the node has no store. */
@@ -236,7 +242,9 @@ public final class NodeServer implements AutoCloseable {
     this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock());
     this.context = context(settings, scripts);
     this.clients = new ClientServer(parts.transport().group(), context,
-        settings.get(NodeSettings.TENANT_DOMAIN), admission.relays, admission.balancers);
+        settings.get(NodeSettings.TENANT_DOMAIN), admission.balancers);
+    this.http = new HttpApi(context.dispatcher()::admits, context.inputBudget(), parts.nanoTime());
+    this.console = new ConsoleCommands(this::accept, admission.login::enterForManager);
     this.expiryWakes = new ExpiryEventWakes(parts.topology(), pubSub.subscriptions(),
         eventSettings::publishesExpiry, activator, parts.clock());
     this.load = new LoadMeter(statistics, parts.nanoTime());
@@ -349,7 +357,8 @@ public final class NodeServer implements AutoCloseable {
         .on(Command.CONFIG,
             new ConfigCommands(parts.settings(), statistics, keyCounts, config, pools.users)::run)
         .on(Command.ACL,
-            new AclCommands(users, access, parts.attachments(), pools.users, accessLog, parts.random())::run)
+            new AclCommands(users, access, login, parts.attachments(), pools.users, accessLog,
+                parts.random())::run)
         .on(Command.COMMAND, CommandCommands::run).on(Command.INFO, info::run)
         .on(Command.BGSAVE, saves::bgsave).on(Command.LASTSAVE, saves::lastsave)
         .on(Command.SLOWLOG, new SlowLogCommands(slowLog)::run)
@@ -431,7 +440,19 @@ public final class NodeServer implements AutoCloseable {
 
   /** @param tls null: none */
   public InetSocketAddress listen(InetSocketAddress address, @Nullable ClientTls tls) throws IOException {
-    return clients.listen(address, tls, parts.transport().serverSocket(),
+    return listen(address, tls, new RespProtocol(admission.relays));
+  }
+
+  /** Starts listening for clients of the HTTP API. */
+  public InetSocketAddress listenForHttp(InetSocketAddress address, @Nullable ClientTls tls)
+      throws IOException {
+    return listen(address, tls, http);
+  }
+
+  private InetSocketAddress listen(InetSocketAddress address, @Nullable ClientTls tls,
+      ClientProtocol protocol)
+      throws IOException {
+    return clients.listen(address, tls, protocol, parts.transport().serverSocket(),
         parts.settings().get(NodeSettings.TCP_BACKLOG),
         () -> parts.settings().get(NodeSettings.TCP_KEEPALIVE), this::accept);
   }
@@ -541,12 +562,13 @@ public final class NodeServer implements AutoCloseable {
     return registry -> {
       new GatewayMetrics(activator, router.stats()).bindTo(registry);
       expiryWakes.bindTo(registry);
+      http.bindTo(registry);
     };
   }
 
   /** What people can ask. */
   public Questions questions() {
-    return new NodeDiagnostics(slowLog, parts.engine());
+    return new NodeDiagnostics(slowLog, parts.engine(), console::run);
   }
 
   private void tell(Notification announcement) {
@@ -586,6 +608,7 @@ public final class NodeServer implements AutoCloseable {
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }
+    console.close();
     evictors.forEach(Evictor::close);
     sync.close();
     crossSlot.close();

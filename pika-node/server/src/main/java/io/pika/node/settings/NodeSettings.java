@@ -32,6 +32,11 @@ public final class NodeSettings {
   public static final Setting<String> TLS_BIND = Setting.string("tls-bind", "",
       "Listen addresses for tls-port, separated by spaces; defaults to bind. A non-loopback address needs"
           + " require-password.");
+  public static final Setting<Integer> HTTP_PORT = Setting.integer("http-port", 0,
+      "Port of the HTTP API, on bind; 0 disables it.").between("0", "65535");
+  public static final Setting<Integer> HTTPS_PORT = Setting.integer("https-port", 0,
+      "Port of the HTTP API over TLS, on tls-bind and with tls-cert-file; 0 disables it.")
+      .between("0", "65535");
   public static final Setting<String> TENANT_DOMAIN = Setting.string("tenant-domain", "",
       "Domain of tenant endpoints: with example.com, the TLS server name acme.example.com selects tenant acme.")
       .check(domain -> domain.matches("([A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)*)?"),
@@ -68,6 +73,10 @@ public final class NodeSettings {
       "Port that they give to the clients of port; 0 gives port.").between("0", "65535");
   public static final Setting<Integer> ANNOUNCE_TLS_PORT = Setting.integer("announce-tls-port", 0,
       "Port that they give to the clients of tls-port; 0 gives tls-port.").between("0", "65535");
+  public static final Setting<String> ANNOUNCE_HTTP_URL = Setting.string("announce-http-url", "",
+      "URL of the HTTP API that connection details show, such as that of a reverse proxy; defaults to announce-host and its port.")
+      .check(url -> url.matches("(https?://[A-Za-z0-9._:\\[\\]/-]{1,253})?"),
+          "a URL such as https://redis.example.com");
   public static final Setting<String> ZONE = Setting.string("zone", "",
       "Failure domain, such as a rack or a data centre; replicas are spread over zones.");
   public static final Setting<String> HOST_LABEL = Setting.string("host-label", "",
@@ -264,9 +273,10 @@ public final class NodeSettings {
       "Log as plain text, or as one JSON object per line.");
 
   public static final SettingsSpec SPEC = SettingsSpec.of("pika-node", DIR, NAME, ROLES, BIND, PORT, TLS_PORT,
-      TLS_BIND, TENANT_DOMAIN, PROXY_PROTOCOL_FROM, REGION_SECRET_FILE, REGION_CA_FILE,
+      TLS_BIND, HTTP_PORT, HTTPS_PORT, TENANT_DOMAIN, PROXY_PROTOCOL_FROM, REGION_SECRET_FILE, REGION_CA_FILE,
       TLS_CERT_FILE, TLS_KEY_FILE, PEER_BIND, PEER_PORT, SERVICE_PORT, RAFT_PORT,
-      ADMIN_BIND, ADMIN_PORT, ADVERTISE_HOST, ANNOUNCE_HOST, ANNOUNCE_PORT, ANNOUNCE_TLS_PORT, ZONE,
+      ADMIN_BIND, ADMIN_PORT, ADVERTISE_HOST, ANNOUNCE_HOST, ANNOUNCE_PORT, ANNOUNCE_TLS_PORT,
+      ANNOUNCE_HTTP_URL, ZONE,
       HOST_LABEL, REVISION, MANAGER, MANAGER_CA_FILE,
       CLUSTER_SECRET_FILE,
       COMPUTE_TICKET_FILE,

@@ -3,10 +3,12 @@ package io.pika.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.core.grpc.Signer;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Limits;
+import io.pika.core.model.LoginToken;
 import io.pika.core.model.Regions;
 import io.pika.core.model.Tenancy;
 import io.pika.core.model.Tenant;
@@ -17,6 +19,7 @@ import io.pika.core.topology.TopologyChange;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.server.connection.ClientTls;
 import io.pika.testkit.tls.TestCertificate;
+import io.pika.testkit.wire.HttpSocket;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import java.io.IOException;
@@ -104,6 +107,17 @@ class RegionRelayTest {
     client.shutdownOutput();
     assertThat(client.readToEnd()).asString(StandardCharsets.UTF_8).isEqualTo("+OK\r\n+OK\r\n:1\r\n:2\r\n");
     await().until(() -> eu.server.connectionCount() + us.server.connectionCount() == 0);
+  }
+
+  @Test
+  void httpRequestsAreRelayedAndAConnectionKeepsItsToken() throws IOException {
+    String token = new LoginToken("acme", Bytes.of("pw")).encode();
+    try (HttpSocket http = new HttpSocket(eu.listenForHttp())) {
+      assertThat(http.call(token, "/incr/n", "")).isEqualTo("200 {'result':1}");
+      assertThat(http.call(token, "/multi-exec", "[['INCR','n']]")).isEqualTo("200 [{'result':2}]");
+      assertThat(http.call("another", "/incr/n", "")).startsWith("421 ");
+    }
+    assertThat(eu.connect().call("GET", "n").isNull()).isTrue();
   }
 
   @Test

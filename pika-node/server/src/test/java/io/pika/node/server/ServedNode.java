@@ -183,6 +183,11 @@ public final class ServedNode implements AutoCloseable {
     return address.getPort();
   }
 
+  /** Opens a port of the HTTP API. */
+  public int listenForHttp() throws IOException {
+    return server.listenForHttp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null).getPort();
+  }
+
   public RespConnection connect() throws IOException {
     RespConnection connection = RespConnection.open("127.0.0.1", address.getPort(), Duration.ofSeconds(20));
     connections.add(connection);

@@ -12,18 +12,19 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What follows the cursor in SCAN: {@code [MATCH pattern] [COUNT n] [TYPE name]}. The last of each kind counts.
+ * What follows the cursor in SCAN: {@code [MATCH pattern] [COUNT n] [TYPE name] [WITHTYPE]}. The last of each kind counts.
  *
  * @param count about how many keys to look at, above 0
  * @param filter what the options let through; a type that does not exist lets nothing through
  */
-public record ScanOptions(long count, KeyFilter filter) {
+public record ScanOptions(long count, KeyFilter filter, boolean withType) {
   private static final long COUNT = 10;
 
   public static ScanOptions parse(Args args) {
     long count = COUNT;
     Glob pattern = null;
     String type = null;
+    boolean withType = false;
     while (args.hasNext()) {
       boolean hasValue = args.remaining() > 1;
       if (hasValue && args.takeIf("COUNT")) {
@@ -35,11 +36,13 @@ public record ScanOptions(long count, KeyFilter filter) {
         pattern = new Glob(args.takeBytes());
       } else if (hasValue && args.takeIf("TYPE")) {
         type = new String(args.takeBytes(), StandardCharsets.ISO_8859_1);
+      } else if (args.takeIf("WITHTYPE")) {
+        withType = true;
       } else {
         throw new RefusalException(Reply.SYNTAX_ERROR);
       }
     }
-    return new ScanOptions(count, filter(pattern, type));
+    return new ScanOptions(count, filter(pattern, type), withType);
   }
 
   /** Keys that match a pattern: what KEYS gives. */
@@ -85,6 +88,10 @@ public record ScanOptions(long count, KeyFilter filter) {
       throw new RefusalException("ERR invalid cursor");
     }
     ScanOptions options = parse(args);
-    return new ScanQuery(cursor, options.count(), options.filter());
+    if (!options.withType) {
+      return new ScanQuery(cursor, options.count(), options.filter());
+    }
+    KeyTypes types = new KeyTypes(options.filter());
+    return new ScanQuery(cursor, options.count(), types, types::of);
   }
 }

@@ -25,7 +25,7 @@ public final class LockedScan {
     ScanPage page = keys.scan(start, query.filter(), (int) Math.min(query.count(), TableScan.MOST_KEYS));
     byte[] last = page.last();
     long next = last == null ? 0 : tokens.remember(keys.table(), keys.slot(), last);
-    return reply(next, page.keys());
+    return reply(query, next, page.keys());
   }
 
   private Reply acrossSlots(KeySpace keys, ScanQuery query) {
@@ -33,7 +33,7 @@ public final class LockedScan {
     long cursor = form.fromClient(query.cursor());
     List<byte[]> found = new ArrayList<>();
     if (ScanTokens.slot(cursor) >= Table.MAX_SLOTS) {
-      return reply(0, found);
+      return reply(query, 0, found);
     }
     List<Integer> slots = keys.slots();
     // A slot that a merge has retired restarts the scan, which repeats keys but skips none.
@@ -45,7 +45,7 @@ public final class LockedScan {
       do {
         if (left <= 0 || bytes >= TableScan.MOST_BYTES) {
           long next = after == null ? ScanTokens.cursor(slot, 0) : tokens.remember(keys.table(), slot, after);
-          return reply(form.toClient(next), found);
+          return reply(query, form.toClient(next), found);
         }
         ScanPage page = keys.scanSlot(slot, after, query.filter(), left);
         found.addAll(page.keys());
@@ -54,11 +54,13 @@ public final class LockedScan {
         after = page.last();
       } while (after != null);
     }
-    return reply(0, found);
+    return reply(query, 0, found);
   }
 
-  private static Reply reply(long cursor, List<byte[]> keys) {
+  private static Reply reply(ScanQuery query, long cursor, List<byte[]> keys) {
+    List<Reply> found = new ArrayList<>();
+    keys.forEach(key -> query.addTo(found, key));
     return Reply.array(Reply.bulk(Long.toString(cursor)),
-        Reply.array(keys.stream().map(Reply::bulk).toList()));
+        Reply.array(found));
   }
 }

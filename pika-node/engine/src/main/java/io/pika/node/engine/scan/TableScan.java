@@ -69,7 +69,7 @@ final class TableScan {
           ScanPage page = pages.page(slot, after, query.filter(),
               (int) Math.min(left, RangeExecutor.PAGE_KEYS));
           for (byte[] key : page.keys()) {
-            found.add(Reply.bulk(key));
+            query.addTo(found, key);
             bytes += key.length;
           }
           left = bytes < MOST_BYTES ? left - page.looked() : 0;

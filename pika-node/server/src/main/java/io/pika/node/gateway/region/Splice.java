@@ -10,6 +10,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.pika.node.server.socket.Translator;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -34,11 +35,12 @@ public final class Splice extends ChannelInboundHandlerAdapter {
       return;
     }
     Splice toHome = new Splice(home);
-    ChannelHandlerContext tls = client.pipeline().context(SslHandler.class);
-    if (tls == null) {
+    ChannelHandlerContext decoder = client.pipeline().context(Translator.class);
+    decoder = decoder == null ? client.pipeline().context(SslHandler.class) : decoder;
+    if (decoder == null) {
       client.pipeline().addFirst(toHome);
     } else {
-      client.pipeline().addAfter(tls.name(), null, toHome);
+      client.pipeline().addAfter(decoder.name(), null, toHome);
     }
     home.pipeline().replace(HomeConnection.class, "splice", new Splice(client));
     home.config().setWriteBufferWaterMark(WATER_MARK);

@@ -111,7 +111,7 @@ public final class TableAccess {
   }
 
   public boolean servesOpenTables(Session session) {
-    return session.isLoopback() && !requirePassword;
+    return session.isTrusted() || (session.isLoopback() && !requirePassword);
   }
 
   /** A table that is being dropped is not there any more. */
@@ -156,6 +156,11 @@ public final class TableAccess {
   public @Nullable Tenant tenant(String name) {
     Tenant tenant = topology.tenant(name);
     return tenant == null || tenant.id() == Tenant.DEFAULT_ID ? null : tenant;
+  }
+
+  /** Null for the default tenant. */
+  public @Nullable Tenant tenantOf(Table table) {
+    return table.tenant() == Tenant.DEFAULT_ID ? null : topology.tenant(table.tenant());
   }
 
   /** The tenant of the session's login or endpoint; null for the default tenant or one that does not exist. */

@@ -11,11 +11,11 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.util.internal.PlatformDependent;
-import io.pika.node.gateway.region.Relays;
 import io.pika.node.gateway.region.Splice;
 import io.pika.node.server.session.Addresses;
 import io.pika.node.server.socket.ProxyProtocol;
 import io.pika.node.server.socket.ReadBuffers;
+import io.pika.node.server.socket.Translator;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.Probes;
 import java.io.IOException;
@@ -37,21 +37,19 @@ public final class ClientServer {
   /** Bytes of replies in a socket's queue at which the connection is not read any more, and is read again. */
   private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
   private static final long SWEEP_MS = 1_000;
-  private static final String THROTTLED = "-ERR too many new connections from your address; try again in a second\r\n";
+  private static final String THROTTLED = "ERR too many new connections from your address; try again in a second";
 
   private final EventLoopGroup loops;
   private final ServerContext context;
   private final String tenantDomain;
-  private final Relays relays;
   private final ProxyProtocol balancers;
   private final ReadBuffers reads = new ReadBuffers(PlatformDependent.maxDirectMemory() / 16);
   private final List<Channel> listeners = new ArrayList<>();
   private volatile boolean stopped;
 
-  public ClientServer(EventLoopGroup loops, ServerContext context, String tenantDomain, Relays relays,
+  public ClientServer(EventLoopGroup loops, ServerContext context, String tenantDomain,
       ProxyProtocol balancers) {
     this.balancers = balancers;
-    this.relays = relays;
     this.loops = loops;
     this.context = context;
     this.tenantDomain = tenantDomain;
@@ -63,7 +61,7 @@ public final class ClientServer {
    * @param keepAliveSeconds asked for each connection; 0: no probes
    * @throws IOException the address cannot be listened on
    */
-  public InetSocketAddress listen(InetSocketAddress address, @Nullable ClientTls tls,
+  public InetSocketAddress listen(InetSocketAddress address, @Nullable ClientTls tls, ClientProtocol protocol,
       Class<? extends ServerSocketChannel> channelType, int backlog,
       IntSupplier keepAliveSeconds, Function<Channel, ClientConnection> connections) throws IOException {
     ServerBootstrap bootstrap = new ServerBootstrap().group(loops).channel(channelType)
@@ -74,7 +72,7 @@ public final class ClientServer {
         .childHandler(new ChannelInitializer<>() {
           @Override
           protected void initChannel(Channel channel) {
-            balancers.accept(channel, () -> serve(channel, tls, keepAliveSeconds, connections));
+            balancers.accept(channel, () -> serve(channel, tls, protocol, keepAliveSeconds, connections));
           }
         });
     ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
@@ -85,13 +83,15 @@ public final class ClientServer {
     return (InetSocketAddress) bound.channel().localAddress();
   }
 
-  private void serve(Channel channel, @Nullable ClientTls tls, IntSupplier keepAliveSeconds,
+  private void serve(Channel channel, @Nullable ClientTls tls, ClientProtocol protocol,
+      IntSupplier keepAliveSeconds,
       Function<Channel, ClientConnection> connections) {
     if (!context.connections().guard().accepts(Addresses.source(ProxyProtocol.clientAddress(channel)))) {
       // Without a reply over TLS: the handshake is the cost that the limit saves.
       channel
           .writeAndFlush(
-              Unpooled.copiedBuffer(tls == null ? THROTTLED : "", StandardCharsets.US_ASCII))
+              Unpooled.copiedBuffer(tls == null ? protocol.refusal(THROTTLED) : "",
+                  StandardCharsets.US_ASCII))
           .addListener(ChannelFutureListener.CLOSE);
       return;
     }
@@ -105,7 +105,7 @@ public final class ClientServer {
       tls.add(channel, context.inputBudget());
       ClientTls.findTenant(channel, tenantDomain, client.session());
     }
-    relays.accept(channel, client.session()::relayedFor);
+    protocol.addHandlers(client);
     channel.pipeline().addLast(new TrafficMeter(context.statistics(), client.session()), client);
   }
 
@@ -151,6 +151,10 @@ public final class ClientServer {
     long idleNanos = TimeUnit.SECONDS.toNanos(context.limits().idleSeconds());
     long now = context.nanoTime().getAsLong();
     for (ClientConnection each : context.connections().all()) {
+      Translator translator = each.channel().pipeline().get(Translator.class);
+      if (translator != null) {
+        translator.checkDeadline();
+      }
       boolean listens = each.session().isSubscriber() || each.session().isMonitor() || each.isWaiting();
       if (idleNanos > 0 && !listens && now - each.lastActiveNanos() > idleNanos
           && !Splice.isJoined(each.channel())) {
@@ -167,9 +171,16 @@ public final class ClientServer {
     for (Channel listener : listeners) {
       listener.close().await(1, TimeUnit.SECONDS);
     }
-    context.connections().all().stream().filter(each -> Splice.isJoined(each.channel()))
-        .forEach(ClientConnection::cut);
-    context.connections().all().forEach(ClientConnection::finish);
+    for (ClientConnection each : context.connections().all()) {
+      Translator translator = each.channel().pipeline().get(Translator.class);
+      if (translator != null) {
+        translator.drain();
+      } else if (Splice.isJoined(each.channel())) {
+        each.cut();
+      } else {
+        each.finish();
+      }
+    }
     long end = context.nanoTime().getAsLong() + patience.toNanos();
     while (context.connections().size() > 0 && end - context.nanoTime().getAsLong() > 0) {
       TimeUnit.MILLISECONDS.sleep(10);

@@ -67,17 +67,20 @@ public final class AclCommands {
 
   private final TableUsers users;
   private final TableAccess access;
+  private final LoginCommands login;
   private final Attachments attachments;
   private final Workers changes;
   private final AclLog log;
   private final SecureRandom random;
 
   /** @param changes runs what waits for the manager and for slow hashes; bounded */
-  public AclCommands(TableUsers users, TableAccess access, Attachments attachments, Workers changes,
+  public AclCommands(TableUsers users, TableAccess access, LoginCommands login, Attachments attachments,
+      Workers changes,
       AclLog log,
       SecureRandom random) {
     this.users = users;
     this.access = access;
+    this.login = login;
     this.attachments = attachments;
     this.changes = changes;
     this.log = log;
@@ -89,6 +92,8 @@ public final class AclCommands {
     SubCommand subCommand = request.subCommand();
     if (subCommand == SubCommand.ACL_SETUSER) {
       setUser(table, request, reply);
+    } else if (subCommand == SubCommand.ACL_RESTTOKEN) {
+      login.restToken(connection, request, reply);
     } else if (subCommand == SubCommand.ACL_DELUSER) {
       deleteUsers(table, request, reply);
     } else {

@@ -20,7 +20,9 @@ public record ClusterCommand(int self, Topology topology, Settings settings) {
       reply.complete(Reply.error("CLUSTERDOWN this node is not in the cluster"));
       return;
     }
-    int port = ((InetSocketAddress) connection.channel().localAddress()).getPort();
+    int port = connection.channel().localAddress() instanceof InetSocketAddress local
+        ? local.getPort()
+        : node.clientPort();
     boolean tls = port == node.tlsPort();
     String host = settings.get(NodeSettings.ANNOUNCE_HOST);
     int announcedPort = settings.get(tls ? NodeSettings.ANNOUNCE_TLS_PORT : NodeSettings.ANNOUNCE_PORT);

@@ -174,6 +174,8 @@ final class HelpTexts {
           Show users details in config file format.
       LOG [<count> | RESET]
           Show the ACL log entries.
+      RESTTOKEN <username> <password>
+          Return the user's token for the HTTP API.
       SETUSER <username> <attribute> [<attribute> ...]
           Create or modify a user with the specified attributes.
       USERS

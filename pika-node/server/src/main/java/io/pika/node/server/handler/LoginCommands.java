@@ -368,6 +368,38 @@ public final class LoginCommands {
     }
   }
 
+  /** ACL RESTTOKEN user password: checks the password, and returns the token that logs in to this table with it. */
+  void restToken(ClientConnection connection, Request request, PendingReply reply) {
+    Session session = connection.session();
+    Tenant tenant = access.tenant(session);
+    Table table = access.find(session.table());
+    if (tenant == null && table == null) {
+      throw new RefusalException(NO_TABLE);
+    }
+    String user = request.text(2);
+    boolean isDefault = user.equals(TableUsers.DEFAULT) || (tenant != null && user.equals(tenant.name()));
+    LoginToken token = new LoginToken(LoginToken.userOf(tenant == null ? null : tenant.name(),
+        isDefault ? null : user,
+        tenant == null ? Objects.requireNonNull(table).name() : Integer.toString(session.database())),
+        Bytes.of(request.arg(3)));
+    checks.check(attempt(connection, token.password().array(), () -> names.resolve(session, token.user())),
+        counted(session, (verdict, _, _) -> reply
+            .complete(verdict == PasswordChecks.Verdict.FITS ? Reply.bulk(token.encode()) : error(verdict))));
+  }
+
+  /** Without a password, because the manager has authorized the user. FLUSHALL stays within the table. Returns null on success. */
+  public Reply.@Nullable Err enterForManager(ClientConnection connection, int tableId) {
+    Table table = access.find(tableId);
+    if (table == null) {
+      return Reply.error("TRYAGAIN the gateway does not know this table yet");
+    }
+    connection.session().trust();
+    Tenant tenant = access.tenantOf(table);
+    return tenant == null
+        ? moves.enter(connection, table, null)
+        : enterAsOwner(connection, tenant, Integer.toString(table.database()));
+  }
+
   public long throttled() {
     return throttled.sum();
   }

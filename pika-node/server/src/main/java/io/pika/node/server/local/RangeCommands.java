@@ -142,7 +142,8 @@ public final class RangeCommands implements RangeRunner {
 
   private ScanQuery scanQuery(RangeTask task, Request request) {
     ScanQuery query = ScanOptions.query(new Args(request, 1));
-    return new ScanQuery(query.cursor(), query.count(), narrowed(task, request, query.filter()));
+    return new ScanQuery(query.cursor(), query.count(), narrowed(task, request, query.filter()),
+        query.types());
   }
 
   /** Not in a hash table, where COUNT would no longer bound the number of slots that one SCAN seeks in. */

@@ -42,6 +42,8 @@ public final class Session {
 
   private final boolean loopback;
   private volatile boolean relayed;
+  /** The manager has authorized its user. */
+  private boolean trusted;
   private @Nullable InetSocketAddress address;
   /** Also read by other threads, who may see an older one. */
   private String lastCommand = "NULL";
@@ -443,6 +445,12 @@ public final class Session {
   }
 
   public boolean isUnproven() { return unproven; }
+
+  public void trust() {
+    trusted = true;
+  }
+
+  public boolean isTrusted() { return trusted; }
 
   public boolean isLoopback() { return loopback && !relayed; }
 

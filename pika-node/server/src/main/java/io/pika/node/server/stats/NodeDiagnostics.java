@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.pika.core.rpc.BigKey;
 import io.pika.core.rpc.BigKeysAnswer;
 import io.pika.core.rpc.BigKeysOrder;
+import io.pika.core.rpc.CommandsAnswer;
+import io.pika.core.rpc.CommandsOrder;
 import io.pika.core.rpc.HotKey;
 import io.pika.core.rpc.HotKeysAnswer;
 import io.pika.core.rpc.HotKeysOrder;
@@ -22,8 +24,15 @@ public final class NodeDiagnostics implements Questions {
   private final SlowLog slowLog;
   private final @Nullable HotKeys hotKeys;
   private final @Nullable BigKeys bigKeys;
+  private final Commands commands;
 
-  public NodeDiagnostics(SlowLog slowLog, Engine engine) {
+  /** See {@link Questions#commands}. */
+  public interface Commands {
+    CommandsAnswer run(CommandsOrder order) throws InterruptedException;
+  }
+
+  public NodeDiagnostics(SlowLog slowLog, Engine engine, Commands commands) {
+    this.commands = commands;
     this.slowLog = slowLog;
     this.hotKeys = engine.executor().map(SlotExecutor::hotKeys).orElse(null);
     this.bigKeys = engine.executor().map(BigKeys::new).orElse(null);
@@ -31,7 +40,7 @@ public final class NodeDiagnostics implements Questions {
 
   @Override
   public SlowLogAnswer slowLog(SlowLogOrder order) {
-    return slowLog.newest(order.getLimit());
+    return slowLog.newest(order.getLimit(), table -> !order.hasTable() || table == order.getTable());
   }
 
   @Override
@@ -60,5 +69,10 @@ public final class NodeDiagnostics implements Questions {
             .setName(ByteString.copyFrom(key.name().array())).setType(AnyKey.typeName(key.type()))
             .setElements(key.elements()).setBytes(key.bytes())));
     return answer.build();
+  }
+
+  @Override
+  public CommandsAnswer commands(CommandsOrder order) throws InterruptedException {
+    return commands.run(order);
   }
 }

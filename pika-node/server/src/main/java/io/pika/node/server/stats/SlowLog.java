@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntPredicate;
 
 /**
  * The slowest commands of each table (Redis: SLOWLOG), the newest first. The time is from the moment a command was read
@@ -112,10 +113,10 @@ public final class SlowLog {
         Reply.bulk(entry.name));
   }
 
-  /** Of all tables, the newest first. */
-  SlowLogAnswer newest(int most) {
+  /** The newest first. */
+  SlowLogAnswer newest(int most, IntPredicate tables) {
     List<SlowCommand> all = new ArrayList<>();
-    for (int table : byTable.keySet()) {
+    for (int table : byTable.keySet().stream().filter(tables::test).toList()) {
       byTable.computeIfPresent(table, (id, log) -> {
         log.stream().limit(most).forEach(entry -> all.add(toCommand(table, entry)));
         return log;

@@ -1,0 +1,105 @@
+package io.pika.node.gateway.http;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.pika.node.server.connection.ClientConnection;
+import io.pika.node.server.connection.ClientProtocol;
+import io.pika.node.server.session.Session;
+import io.pika.node.server.socket.InputBudget;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/** What the connections of a node's HTTP API share. Thread-safe. */
+public final class HttpApi implements ClientProtocol, MeterBinder {
+  private static final int MAX_HEAD_PART_BYTES = 16 << 10;
+  private static final int HEAP_SHARE_OF_RESULTS = 16;
+
+  private final Predicate<Session> admits;
+  private final InputBudget budget;
+  private final LongSupplier nanoTime;
+  private final IdempotentResults results;
+  /** By the first digit of the status. */
+  private final Map<Integer, LongAdder> responses = Map.of(2, new LongAdder(), 4, new LongAdder(), 5,
+      new LongAdder());
+  private final LongAdder replays = new LongAdder();
+  private final LongAdder connections = new LongAdder();
+
+  /** @param admits whether a session may still use its table */
+  public HttpApi(Predicate<Session> admits, InputBudget budget, LongSupplier nanoTime) {
+    this.admits = admits;
+    this.budget = budget;
+    this.nanoTime = nanoTime;
+    this.results = new IdempotentResults(Runtime.getRuntime().maxMemory() / HEAP_SHARE_OF_RESULTS, nanoTime);
+  }
+
+  @Override
+  public void addHandlers(ClientConnection client) {
+    HttpConnection http = new HttpConnection(this, client);
+    HttpRequestDecoder decoder = new HttpRequestDecoder(new HttpDecoderConfig()
+        .setMaxInitialLineLength(MAX_HEAD_PART_BYTES).setMaxHeaderSize(MAX_HEAD_PART_BYTES)
+        .setMaxChunkSize(64 << 10)) {
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
+        http.reading();
+        super.channelRead(context, bytes);
+      }
+    };
+    client.channel().pipeline().addLast(decoder, new HttpResponseEncoder(), http);
+    connections.increment();
+    client.channel().closeFuture().addListener(_ -> connections.decrement());
+  }
+
+  @Override
+  public String refusal(String error) {
+    String body = JsonReplies.error(error).utf8();
+    return "HTTP/1.1 429 Too Many Requests\r\ncontent-type: " + Response.JSON + "\r\ncontent-length: "
+        + body.length() + "\r\nconnection: close\r\n\r\n" + body;
+  }
+
+  Predicate<Session> admits() {
+    return admits;
+  }
+
+  InputBudget budget() {
+    return budget;
+  }
+
+  long nanoTime() {
+    return nanoTime.getAsLong();
+  }
+
+  IdempotentResults results() {
+    return results;
+  }
+
+  void countResponse(HttpResponseStatus status) {
+    LongAdder count = responses.get(status.code() / 100);
+    if (count != null) {
+      count.increment();
+    }
+  }
+
+  void countReplay() {
+    replays.increment();
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    responses.forEach(
+        (digit, count) -> FunctionCounter.builder("pika.http.api.responses", count, LongAdder::doubleValue)
+            .tag("status", digit + "xx").description("Responses of the HTTP API").register(registry));
+    FunctionCounter.builder("pika.http.api.replays", replays, LongAdder::doubleValue)
+        .description("Requests that did not run because their Idempotency-Key was known").register(registry);
+    Gauge.builder("pika.http.api.connections", connections, LongAdder::doubleValue)
+        .description("Open connections of the HTTP API, including event streams").register(registry);
+  }
+}

@@ -1,0 +1,57 @@
+package io.pika.node.gateway.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads whole RESP2 replies. */
+final class Resp {
+  private Resp() {}
+
+  static boolean isError(byte[] reply) {
+    return reply[0] == '-';
+  }
+
+  static byte[] error(String message) {
+    return ("-" + message + "\r\n").getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Of anything but an array. Invalid UTF-8 becomes U+FFFD, and nil is empty. */
+  static String text(byte[] reply) {
+    int start = reply[0] == '$' ? afterLine(reply, 0) : 1;
+    return new String(reply, start, Math.max(0, reply.length - 2 - start), StandardCharsets.UTF_8);
+  }
+
+  static List<byte[]> items(byte[] array) {
+    ByteBuf body = Unpooled.wrappedBuffer(array).skipBytes(afterLine(array, 0));
+    ReplySplitter splitter = new ReplySplitter();
+    splitter.add(body);
+    List<byte[]> items = new ArrayList<>();
+    for (byte[] item = splitter.next(); item != null; item = splitter.next()) {
+      items.add(item);
+    }
+    return items;
+  }
+
+  static int afterLine(byte[] reply, int start) {
+    int at = start;
+    while (reply[at] != '\n') {
+      at++;
+    }
+    return at + 1;
+  }
+
+  /**
+   * The server-sent event for a message, a confirmation or a line of MONITOR. Line breaks are escaped, because clients take every line
+   * for an event.
+   */
+  static byte[] event(byte[] reply) {
+    String data = reply[0] == '*'
+        ? String.join(",", items(reply).stream().map(Resp::text).toList())
+        : text(reply);
+    return ("data: " + data.replace("\r", "\\r").replace("\n", "\\n") + "\n\n")
+        .getBytes(StandardCharsets.UTF_8);
+  }
+}

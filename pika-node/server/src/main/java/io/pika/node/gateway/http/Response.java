@@ -1,0 +1,71 @@
+package io.pika.node.gateway.http;
+
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeadersFactory;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
+import io.pika.core.bytes.Bytes;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** A complete response. Every origin may read it, because a request is authorized by its token alone and never by a cookie. */
+record Response(HttpResponseStatus status, AsciiString type, Bytes body) {
+  static final AsciiString JSON = AsciiString.cached("application/json; charset=utf-8");
+  static final Response PREFLIGHT = new Response(HttpResponseStatus.NO_CONTENT, JSON, Bytes.of(""));
+
+  private static final String METHODS = "GET, HEAD, POST, PUT, OPTIONS";
+  private static final AsciiString ANY = AsciiString.cached("*");
+  private static final AsciiString SYNC_TOKEN = AsciiString.cached("upstash-sync-token");
+  private static final AsciiString CONTENT_TYPE_OPTIONS = AsciiString.cached("x-content-type-options");
+  private static final AsciiString NOSNIFF = AsciiString.cached("nosniff");
+  /** No header holds text from a request. */
+  private static final HttpHeadersFactory HEADERS = DefaultHttpHeadersFactory.headersFactory()
+      .withValidation(false);
+
+  static Response error(HttpResponseStatus status, String message) {
+    return new Response(status, JSON, JsonReplies.error(message));
+  }
+
+  /** @param forBrowser false if the request is known to have no {@code Origin}, which saves two headers */
+  FullHttpResponse encode(boolean forBrowser) {
+    FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status,
+        Unpooled.wrappedBuffer(body.array()), HEADERS, HEADERS);
+    // Reads are consistent without the sync token, but clients expect a new one after each write.
+    HttpHeaders headers = common(response, type).addInt(HttpHeaderNames.CONTENT_LENGTH, body.size())
+        .add(SYNC_TOKEN, Long.toHexString(ThreadLocalRandom.current().nextLong()));
+    if (forBrowser) {
+      headers.add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, ANY).add(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, SYNC_TOKEN);
+    }
+    if (status.equals(HttpResponseStatus.NO_CONTENT)) {
+      headers.add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, METHODS)
+          .add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "authorization, *")
+          .addInt(HttpHeaderNames.ACCESS_CONTROL_MAX_AGE, 7200);
+    } else if (status.equals(HttpResponseStatus.METHOD_NOT_ALLOWED)) {
+      headers.add(HttpHeaderNames.ALLOW, METHODS);
+    } else if (status.equals(HttpResponseStatus.UNAUTHORIZED)) {
+      headers.add(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
+    }
+    return response;
+  }
+
+  /** The head of server-sent events, which end with the connection. */
+  static HttpResponse eventStream() {
+    HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK, HEADERS);
+    common(response, HttpHeaderValues.TEXT_EVENT_STREAM).add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, ANY)
+        .add(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE).add("x-accel-buffering", "no");
+    return response;
+  }
+
+  private static HttpHeaders common(HttpResponse response, AsciiString type) {
+    return response.headers().add(HttpHeaderNames.CONTENT_TYPE, type)
+        .add(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE).add(CONTENT_TYPE_OPTIONS, NOSNIFF);
+  }
+}
