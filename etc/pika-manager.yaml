@@ -75,6 +75,15 @@ log-format: text
 # A Grafana that has the dashboard from etc/grafana. The console links to it.
 grafana-url: ""
 
+# Single sign-on for the console with OpenID Connect (docs/single-sign-on.md).
+oidc-issuer: ""
+oidc-client-id: ""
+oidc-client-secret-file: ""
+oidc-console-url: ""
+oidc-scopes: openid profile email
+oidc-roles-claim: groups
+oidc-role-map: ""
+
 # Serverless tables (docs/serverless.md).
 # Raft groups of the WAL service. They are created once three nodes with the wal role run.
 wal-groups: 2
@@ -123,6 +132,7 @@ gateway-scale-down-delay: 10m
 usage-interval: 10s
 usage-retention: 35d
 baseline-request-units: 100
+price-currency: USD
 price-million-request-units: "0.20"
 price-compute-hour: "0.10"
 price-stored-gb-month: "0.25"

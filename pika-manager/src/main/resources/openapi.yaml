@@ -353,6 +353,44 @@ paths:
       x-role: viewer
       parameters: [{name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}]
       responses: {"200": {description: "{keys: [{slot, node, key, type, elements, bytes}], silentNodes}"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/slow-log:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    get:
+      summary: List a table's slow commands on all gateways and data nodes, newest first
+      description: For a tenant, `complete` replaces silentNodes.
+      x-role: operator
+      parameters: [{name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}]
+      responses: {"200": {description: "{entries: [{at, micros, command, arguments, client}], silentNodes}"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/connection:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    get:
+      summary: Get the addresses at which applications reach a table
+      x-role: viewer
+      responses: {"200": {description: "{host, port, tls, url, httpUrl}; url has PASSWORD as a placeholder"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/access-tokens:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    post:
+      summary: Create an ACL user with a generated password, for Redis clients and the HTTP API
+      description: Only this response has the password and the token. Deleting the user revokes them. A tenant's db0 to db15 are created if needed.
+      x-role: operator
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [name], properties: {name: {type: string}, readOnly: {type: boolean, default: false}}}}}}
+      responses: {"201": {description: "{name, readOnly, user, password, token, url, host, port, tls, httpUrl}"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/query:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    post:
+      summary: Run Redis commands that only read
+      description: Wakes a suspended table. The body and the results may each have 2 MB.
+      x-role: operator
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Commands"}}}}
+      responses: {"200": {description: "{results: [{result} or {error}]}"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/commands:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    post:
+      summary: Run Redis commands, and record their names in the audit log
+      description: Wakes a suspended table. The body and the results may each have 2 MB.
+      x-role: operator
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Commands"}}}}
+      responses: {"200": {description: "{results: [{result} or {error}]}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/rename:
     parameters: [{$ref: "#/components/parameters/table"}]
     post:
@@ -946,10 +984,10 @@ paths:
       responses: {"200": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
     put:
       summary: Change a tenant's settings
-      description: Omitted fields stay unchanged. A tenant can change only its allow list and databases.
+      description: Omitted fields stay unchanged. A tenant can change only its allow list, its databases, and its spend limit within selfService.
       x-role: operator
       parameters: [{$ref: "#/components/parameters/match"}]
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}, compute: {$ref: "#/components/schemas/ComputeClass"}, databases: {$ref: "#/components/schemas/Databases"}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {selfService: {$ref: "#/components/schemas/SelfService"}, limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}, compute: {$ref: "#/components/schemas/ComputeClass"}, databases: {$ref: "#/components/schemas/Databases"}}}}}}
       responses: {"200": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
     delete:
       summary: Delete a tenant with its backups, tokens and accounts
@@ -1068,6 +1106,12 @@ paths:
         "429": {description: Too many failed logins; wait for Retry-After seconds}
         default: {$ref: "#/components/responses/Error"}
     delete: {summary: Log out, x-role: viewer, responses: {"200": {description: "{ended}"}, default: {$ref: "#/components/responses/Error"}}}
+  /api/v1/session/providers:
+    get: {summary: Tell whether single sign-on is configured, security: [], responses: {"200": {description: "{oidc}"}}}
+  /api/v1/session/oidc:
+    get: {summary: Send a browser to the identity provider, security: [], responses: {"303": {description: To the provider}, default: {$ref: "#/components/responses/Error"}}}
+  /api/v1/session/oidc/callback:
+    get: {summary: Start a session for a browser that returns from the identity provider, security: [], responses: {"303": {description: To the console}, default: {$ref: "#/components/responses/Error"}}}
   /api/v1/session/password:
     put:
       summary: Change the caller's password and end the account's other sessions
@@ -1114,6 +1158,23 @@ components:
               - {$ref: "#/components/schemas/Table"}
               - {type: object, properties: {done: {type: boolean}, waiting: {type: string, description: What it waits for; empty when done}}}
   schemas:
+    Commands:
+      type: object
+      additionalProperties: false
+      required: [commands]
+      properties:
+        commands: {type: array, minItems: 1, maxItems: 1000, items: {type: array, minItems: 1, items: {type: string}}}
+        base64: {type: boolean, default: false, description: "All arguments and all strings in the results are in Base64, except errors and OK"}
+        transaction: {type: boolean, default: false}
+    SelfService:
+      description: The most that the tenant may choose for itself. Needs feature level 3.
+      type: object
+      additionalProperties: false
+      properties:
+        spendLimitCents: {type: integer, default: 0, description: "0: only operators set the spend limit"}
+        units: {type: number, default: 0, description: Of each table}
+        readers: {type: integer, default: 0}
+        writers: {type: integer, default: 1}
     Balancing:
       type: object
       additionalProperties: false

@@ -31,6 +31,8 @@ import io.pika.manager.rest.RestServer;
 import io.pika.manager.rest.access.Standby;
 import io.pika.manager.rest.cluster.ManagerProcess;
 import io.pika.manager.rest.http.Entrance;
+import io.pika.manager.rest.sso.IdentityProvider;
+import io.pika.manager.rest.sso.OidcSettings;
 import io.pika.manager.rpc.RpcServer;
 import io.pika.manager.status.ServerlessAlerts;
 import io.pika.manager.store.StateStore;
@@ -258,11 +260,22 @@ public final class ManagerMain {
     }
   }
 
-  private static RestServer.Options options(Settings settings, Entrance entrance, Runnable restart) {
+  private static RestServer.Options options(Settings settings, Entrance entrance, Runnable restart)
+      throws UnsafeSettings {
     return new RestServer.Options(entrance, version(),
         Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
         new ManagerProcess(url(settings), System.currentTimeMillis(), restart))
-        .withGrafana(settings.get(ManagerSettings.GRAFANA_URL));
+        .withGrafana(settings.get(ManagerSettings.GRAFANA_URL)).withSignOn(signOn(settings));
+  }
+
+  private static @Nullable IdentityProvider signOn(Settings settings) throws UnsafeSettings {
+    try {
+      return OidcSettings.provider(settings, url(settings)).orElse(null);
+    } catch (IllegalArgumentException incomplete) {
+      throw new UnsafeSettings(String.valueOf(incomplete.getMessage()));
+    } catch (IOException unreadable) {
+      throw new UnsafeSettings("cannot read oidc-client-secret-file: " + unreadable.getMessage());
+    }
   }
 
   private static Provisioner provisioner(Settings settings) throws UnsafeSettings {

@@ -6,6 +6,7 @@ import io.pika.manager.etcd.EtcdCompactor;
 import io.pika.manager.kubernetes.KubernetesSettings;
 import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.provision.ProvisionerSettings;
+import io.pika.manager.rest.sso.OidcSettings;
 import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.usage.UsageSettings;
 import java.nio.file.Path;
@@ -167,11 +168,13 @@ public final class ManagerSettings {
       NODE_DEAD,
       ELECTION_LEASE, STORE, ADVERTISE_URL, ETCD_ENDPOINTS, ETCD_PREFIX, ETCD_USER, ETCD_PASSWORD_FILE,
       ETCD_CA_FILE, ETCD_CERT_FILE, ETCD_KEY_FILE, ETCD_TIMEOUT, ETCD_COMPACTION, LOG_FORMAT, GRAFANA_URL,
+      OidcSettings.ISSUER, OidcSettings.CLIENT_ID, OidcSettings.CLIENT_SECRET_FILE, OidcSettings.CONSOLE_URL,
+      OidcSettings.SCOPES, OidcSettings.ROLES_CLAIM, OidcSettings.ROLE_MAP,
       POOL_SIZE, MAX_POOL_SIZE, MAX_COMPUTE_NODES, WAL_GROUPS, WAL_MODE, WAL_ALLOW_SAME_MACHINE,
       STANDBY_INTERVAL, COMPUTE_TIMEOUT, AUTOSCALE_WINDOW,
       DEFAULT_COMPUTE, SHARED_NODE_TENANTS, PROMOTE_UNITS, PROMOTE_AFTER, DEMOTE_AFTER,
       UsageSettings.INTERVAL,
-      UsageSettings.RETENTION, UsageSettings.BASELINE, UsageSettings.REQUEST_PRICE,
+      UsageSettings.RETENTION, UsageSettings.BASELINE, UsageSettings.CURRENCY, UsageSettings.REQUEST_PRICE,
       UsageSettings.COMPUTE_PRICE, UsageSettings.STORAGE_PRICE, UsageSettings.EGRESS_PRICE,
       UsageSettings.STORE_WRITE_PRICE, UsageSettings.STORE_READ_PRICE,
       ProvisionerSettings.PROVISIONER,

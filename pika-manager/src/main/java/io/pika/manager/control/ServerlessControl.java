@@ -47,6 +47,9 @@ import org.slf4j.LoggerFactory;
 
 /** Connects the serverless planners to one term's observations. Public methods are thread-safe; the controller's loop calls the rest. */
 public final class ServerlessControl {
+  public static final String ABSENT = "this cluster runs without serverless tables, which a tenant's databases are;"
+      + " its operator can start it with ./pika up --serverless";
+
   private static final Logger LOG = LoggerFactory.getLogger(ServerlessControl.class);
 
   private final ClusterState state;
@@ -116,6 +119,12 @@ public final class ServerlessControl {
   /** Promotions of one kind in this term; {@code NONE} counts the demotions. */
   public long promotions(ComputePolicy.Promotion kind) {
     return promotions.getOrDefault(kind, 0L);
+  }
+
+  /** Whether the cluster has only classic nodes, so that waiting for a WAL is in vain. */
+  public boolean isAbsent() {
+    return state.config().walGroups().isEmpty() && !state.nodes().isEmpty()
+        && state.nodes().stream().allMatch(node -> node.has(NodeRole.DATA) && !node.has(NodeRole.WAL));
   }
 
   /** For a new table. */

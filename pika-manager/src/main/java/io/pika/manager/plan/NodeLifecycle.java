@@ -65,7 +65,7 @@ public final class NodeLifecycle {
         .filter(node -> !observations.status(node.id()).heartbeat().getCanAwaitSuccessor()
             || !canStartNodes.getAsBoolean())
         .flatMap(node -> state.tablesOfCompute(node.id()).stream()
-        .filter(table -> table.rangeOf(node.id()).isPresent() && table.layout().handover() == null))
+            .filter(table -> table.rangeOf(node.id()).isPresent() && table.layout().handover() == null))
         .filter(this::mustSuspend)
         .<Request>map(table -> new Request.AdvanceActivation(table.id(), table.epoch(),
             Serverless.Activation.of(Serverless.Phase.SUSPENDING, 0)))

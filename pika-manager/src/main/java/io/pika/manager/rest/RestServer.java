@@ -29,6 +29,8 @@ import io.pika.manager.rest.cluster.RegionsApi;
 import io.pika.manager.rest.cluster.RevisionsApi;
 import io.pika.manager.rest.cluster.StandbyApi;
 import io.pika.manager.rest.cluster.UpgradeApi;
+import io.pika.manager.rest.data.ConnectionApi;
+import io.pika.manager.rest.data.DataApi;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.Caller;
@@ -44,10 +46,13 @@ import io.pika.manager.rest.node.KeysApi;
 import io.pika.manager.rest.node.MovesApi;
 import io.pika.manager.rest.node.NodesApi;
 import io.pika.manager.rest.node.RestartApi;
+import io.pika.manager.rest.node.SlowLogApi;
 import io.pika.manager.rest.serverless.BranchesApi;
 import io.pika.manager.rest.serverless.LayoutApi;
 import io.pika.manager.rest.serverless.ScalingApi;
 import io.pika.manager.rest.serverless.ServerlessApi;
+import io.pika.manager.rest.sso.IdentityProvider;
+import io.pika.manager.rest.sso.SignOnApi;
 import io.pika.manager.rest.table.RaftApi;
 import io.pika.manager.rest.table.RangesApi;
 import io.pika.manager.rest.table.TablesApi;
@@ -100,15 +105,20 @@ public final class RestServer implements AutoCloseable {
    * @param hashesAtATime how many cores the slow hashes of passwords may take
    * @param hashIterations how slow they are; fewer than usual are for tests
    * @param grafana where the console finds curves; empty: nowhere
+   * @param signOn null: no single sign-on
    */
   public record Options(Entrance entrance, String version, int hashesAtATime, int hashIterations,
-      ManagerProcess self, String grafana) {
+      ManagerProcess self, String grafana, @Nullable IdentityProvider signOn) {
     public Options(Entrance entrance, String version, int hashesAtATime, ManagerProcess self) {
-      this(entrance, version, hashesAtATime, PasswordHash.iterations(), self, "");
+      this(entrance, version, hashesAtATime, PasswordHash.iterations(), self, "", null);
     }
 
     public Options withGrafana(String url) {
-      return new Options(entrance, version, hashesAtATime, hashIterations, self, url);
+      return new Options(entrance, version, hashesAtATime, hashIterations, self, url, signOn);
+    }
+
+    public Options withSignOn(@Nullable IdentityProvider provider) {
+      return new Options(entrance, version, hashesAtATime, hashIterations, self, grafana, provider);
     }
   }
 
@@ -144,6 +154,7 @@ public final class RestServer implements AutoCloseable {
     all.addAll(history.routes());
     all.addAll(new NodesApi().routes());
     all.addAll(new KeysApi().routes());
+    all.addAll(new SlowLogApi().routes());
     Passwords passwords = new Passwords(random, options.hashesAtATime(), options.hashIterations());
     all.addAll(new TablesApi(passwords).routes());
     all.addAll(new TenantsApi(passwords).routes());
@@ -160,6 +171,8 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new RegionsApi().routes());
     all.addAll(new StandbyApi(standbyRounds, nowMs).routes());
     all.addAll(new UsersApi(passwords).routes());
+    all.addAll(new ConnectionApi(passwords).routes());
+    all.addAll(new DataApi().routes());
     all.addAll(new FailoverApi().routes());
     all.addAll(new VerificationApi(nowMs).routes());
     all.addAll(new JobsApi().routes());
@@ -172,7 +185,9 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new AccountsApi(passwords).routes());
     all.addAll(new AuditApi().routes());
     all.addAll(new UsageApi(nowMs, channels).routes());
-    all.addAll(new SessionApi(new Passwords(random, 1, options.hashIterations()), random, nowMs).routes());
+    SessionApi sessions = new SessionApi(new Passwords(random, 1, options.hashIterations()), random, nowMs);
+    all.addAll(sessions.routes());
+    all.addAll(new SignOnApi(options.signOn(), sessions, random).routes());
     return all;
   }
 

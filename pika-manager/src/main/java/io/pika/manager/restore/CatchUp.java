@@ -182,6 +182,7 @@ final class CatchUp {
             numbers.nextJob(), Math.max(1, numbers.backupJobs())),
         tenant.equals(base.tenant()) ? base.descriptorCursor() : 1, base.compute(),
         topology.attachments().stream().filter(set -> set.table() == Tenant.serverScope(tenant.id()))
-            .collect(Collectors.toMap(AttachmentsChange::kind, AttachmentsChange::version, Math::max)))));
+            .collect(Collectors.toMap(AttachmentsChange::kind, AttachmentsChange::version, Math::max)),
+        base.bounds())));
   }
 }

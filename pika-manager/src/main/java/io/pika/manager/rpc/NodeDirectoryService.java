@@ -42,6 +42,7 @@ import io.pika.core.rpc.WatchTopologyRequest;
 import io.pika.core.topology.ServerlessCodec;
 import io.pika.manager.backup.BackupNodes;
 import io.pika.manager.control.NodeReports;
+import io.pika.manager.control.ServerlessControl;
 import io.pika.manager.control.Term;
 import io.pika.manager.plan.Observed;
 import io.pika.manager.state.cluster.NodeRecord;
@@ -375,6 +376,9 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
           CreateDatabaseReply.newBuilder().setTable((int) accepted.answer()).setVersion(term.feed().version())
               .build();
         case Decision.Rejected(Refusal refusal) -> {
+          if (backends.equals(new Request.Backends.Missing(refusal)) && term.serverless().isAbsent()) {
+            yield CreateDatabaseReply.newBuilder().setRefusal(ServerlessControl.ABSENT).build();
+          }
           // Which servers are missing is not the tenant's concern.
           if (refusal.kind() == Refusal.Kind.UNAVAILABLE
               || backends.equals(new Request.Backends.Missing(refusal))) {

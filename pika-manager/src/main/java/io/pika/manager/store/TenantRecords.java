@@ -2,10 +2,12 @@ package io.pika.manager.store;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.ComputeSize;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Tenancy;
 import io.pika.core.model.Tenant;
 import io.pika.core.net.Cidr;
+import io.pika.manager.state.access.TenantBounds;
 import io.pika.manager.state.access.TenantRecord;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -18,7 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * <pre>
  * {"id":3,"n":"acme","p":"pbkdf2...","at":1767225600000,"seq":[first table, next database, next job, backup jobs],
- *  "deleting":false,"cursor":0,"allow":["10.0.0.0/8"],"limits":{"tables":100},"compute":"AUTO","shared":true,"attached":{"user":12}}
+ *  "deleting":false,"cursor":0,"allow":["10.0.0.0/8"],"limits":{"tables":100},"compute":"AUTO","shared":true,"attached":{"user":12},
+ *  "bounds":[spend limit in cents, half units, readers, writers]}
  * </pre>
  */
 final class TenantRecords {
@@ -39,6 +42,11 @@ final class TenantRecords {
     }
     tenant.attached()
         .forEach((kind, version) -> json.withObjectProperty("attached").put(kind.word(), version));
+    TenantBounds bounds = tenant.bounds();
+    if (!bounds.equals(TenantBounds.NONE)) {
+      json.putArray("bounds").add(bounds.spendLimitCents()).add(bounds.size().halfUnits())
+          .add(bounds.size().readers()).add(bounds.size().writers());
+    }
     return Records.bytes(json);
   }
 
@@ -54,7 +62,15 @@ final class TenantRecords {
             sequences.get(2).asLong(), sequences.get(3).asLong()),
         json.path("cursor").asInt(), DeploymentRecords.compute(json), json.path("attached").propertyStream()
             .collect(Collectors.toMap(each -> AttachmentKind.of(each.getKey()).orElseThrow(),
-                each -> each.getValue().asLong())));
+                each -> each.getValue().asLong())),
+        bounds(json.path("bounds")));
+  }
+
+  private static TenantBounds bounds(JsonNode numbers) {
+    return numbers.isMissingNode()
+        ? TenantBounds.NONE
+        : new TenantBounds(numbers.get(0).asLong(),
+            new ComputeSize(numbers.get(1).asInt(), numbers.get(2).asInt(), numbers.get(3).asInt()));
   }
 
   static void putTenancy(ObjectNode details, Tenancy tenancy) {

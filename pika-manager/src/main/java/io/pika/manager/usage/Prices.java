@@ -2,7 +2,7 @@ package io.pika.manager.usage;
 
 /** In units of the operator's currency, which has 100 cents. */
 public record Prices(double millionRequestUnits, double computeHour, double storedGbMonth, double egressGb,
-    double millionStoreWrites, double millionStoreReads) {
+    double millionStoreWrites, double millionStoreReads, String currency) {
   private static final double GB = 1 << 30;
   private static final int HOURS_PER_MONTH = 730;
 

@@ -16,6 +16,9 @@ public final class UsageSettings {
   public static final Setting<Integer> BASELINE = Setting.integer("baseline-request-units", 100,
       "Request units per second for a tenant that has reached its monthly allowance or spend limit.")
       .between("1", "1000000000");
+  public static final Setting<String> CURRENCY = Setting
+      .string("price-currency", "USD", "Currency of the prices and spend limits. It only labels them.")
+      .check(code -> code.matches("[A-Z]{3}"), "a code such as EUR");
   public static final Setting<String> REQUEST_PRICE = price("price-million-request-units", "0.20",
       "Price of one million request units.");
   public static final Setting<String> COMPUTE_PRICE = price("price-compute-hour", "0.10",
@@ -38,8 +41,9 @@ public final class UsageSettings {
   }
 
   public static Metering.Options defaults() {
-    return read(Settings.of(SettingsSpec.of("pika-manager", INTERVAL, RETENTION, BASELINE, REQUEST_PRICE,
-        COMPUTE_PRICE, STORAGE_PRICE, EGRESS_PRICE, STORE_WRITE_PRICE, STORE_READ_PRICE)));
+    return read(
+        Settings.of(SettingsSpec.of("pika-manager", INTERVAL, RETENTION, BASELINE, CURRENCY, REQUEST_PRICE,
+            COMPUTE_PRICE, STORAGE_PRICE, EGRESS_PRICE, STORE_WRITE_PRICE, STORE_READ_PRICE)));
   }
 
   public static Metering.Options read(Settings settings) {
@@ -47,7 +51,8 @@ public final class UsageSettings {
     return new Metering.Options(settings.get(INTERVAL), settings.get(RETENTION), settings.get(BASELINE),
         new Prices(price.applyAsDouble(REQUEST_PRICE), price.applyAsDouble(COMPUTE_PRICE),
             price.applyAsDouble(STORAGE_PRICE), price.applyAsDouble(EGRESS_PRICE),
-            price.applyAsDouble(STORE_WRITE_PRICE), price.applyAsDouble(STORE_READ_PRICE)),
+            price.applyAsDouble(STORE_WRITE_PRICE), price.applyAsDouble(STORE_READ_PRICE),
+            settings.get(CURRENCY)),
         Runtime.getRuntime().maxMemory() / 16);
   }
 }

@@ -252,7 +252,7 @@ final class LayoutTest {
     assertThat(sim.phase(shop)).isEqualTo(Phase.ACTIVE);
 
     sim.fillPool(1);
-    sim.settle(shop);
+    terminate(FIRST);
 
     assertThat(writers()).containsExactly(5);
   }

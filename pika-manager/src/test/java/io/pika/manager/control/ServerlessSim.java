@@ -389,7 +389,8 @@ final class ServerlessSim implements AutoCloseable {
 
   private void heartbeat(int id, Node node) {
     HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder().setNodeId(id).setServes(true)
-        .setStopping(node.stopping).setCanAwaitSuccessor(node.canAwaitSuccessor).setDiskStalledMs(node.diskStalledMs).setDiskFull(node.diskFull)
+        .setStopping(node.stopping).setCanAwaitSuccessor(node.canAwaitSuccessor)
+        .setDiskStalledMs(node.diskStalledMs).setDiskFull(node.diskFull)
         .setIdleMs(node.idleMs).setCapacity(node.capacity)
         .setStartedAtMs(node.process).setMaxFeatureLevel(node.level).setAppliedVersion(topology.version());
     if (node.info.has(NodeRole.STORAGE)) {

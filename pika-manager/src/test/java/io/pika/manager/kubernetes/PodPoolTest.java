@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -66,7 +67,7 @@ final class PodPoolTest {
   void anEvictedPodCountsUntilItsNodeIsGone() {
     reconcile(1, 0);
     nodes.registered().add("p1");
-    server.pods.get("p1").getMetadata().setDeletionTimestamp("2027-01-01T00:00:00Z");
+    Objects.requireNonNull(server.pods.get("p1")).getMetadata().setDeletionTimestamp("2027-01-01T00:00:00Z");
     reconcile(1, 0);
     assertThat(server.created).isEqualTo(1);
     nodes.registered().clear();

@@ -87,7 +87,8 @@ final class AccessTest {
   @Test
   void onlyLoggingInIsOpen() {
     List<Route> open = server.rest.routes().stream().filter(route -> route.role() == null).toList();
-    assertThat(open).extracting(Route::path).containsExactly("/api/v1/session");
+    assertThat(open).extracting(Route::path).containsExactly("/api/v1/session", "/api/v1/session/providers",
+        "/api/v1/session/oidc", "/api/v1/session/oidc/callback");
   }
 
   private static List<Route> closedRoutes() {

@@ -18,6 +18,7 @@ import io.pika.manager.rest.access.Standby;
 import io.pika.manager.rest.cluster.ManagerProcess;
 import io.pika.manager.rest.http.Entrance;
 import io.pika.manager.rest.http.Tokens;
+import io.pika.manager.rest.sso.IdentityProvider;
 import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.request.Decision;
@@ -65,6 +66,10 @@ public final class RestTestServer implements AutoCloseable {
   public record Answer(int status, JsonNode json, HttpResponse<String> response) {}
 
   public RestTestServer() throws Exception {
+    this(null);
+  }
+
+  public RestTestServer(@Nullable IdentityProvider signOn) throws Exception {
     store = EmbeddedMetadataStore.open(new FakeDisk(), EmbeddedMetadataStore.Bounds.DEFAULT,
         System::nanoTime);
     leader = new Leader(store,
@@ -81,7 +86,7 @@ public final class RestTestServer implements AutoCloseable {
     leader.start();
     Awaitility.await().until(() -> leader.term() != null);
     recorder = new Recorder(new FakeDisk(), leader::term, nowMs::get);
-    rest = new RestServer(new RestServer.Options(RestTestServer.ANYWHERE, "test", 2, 1000, SELF, ""),
+    rest = new RestServer(new RestServer.Options(RestTestServer.ANYWHERE, "test", 2, 1000, SELF, "", signOn),
         leader::term,
         new Standby(leader::rival, () -> StateStore.tokens(store), nowMs::get), recorder, channels, random,
         nowMs::get);

@@ -36,6 +36,8 @@ import tools.jackson.databind.JsonNode;
 
 /** A {@link ServerlessFixture} whose jobs run to their end. Paths are below /api/v1, and bodies are JSON with single quotes. */
 public final class TenantFixture implements AutoCloseable {
+  private static final int GATEWAY = 4;
+
   public final FakeStorage storage = new FakeStorage();
   public final Map<String, Commit> backups = new ConcurrentHashMap<>();
   private final ServerlessFixture cluster = new ServerlessFixture(storage.address());
@@ -49,6 +51,7 @@ public final class TenantFixture implements AutoCloseable {
           heartbeat -> heartbeat.addAllPurgedTables(IntStream.range(1, 200).boxed().toList()));
       server.term().attends(node, 1, new FakeBackups(server.term(), node, backups));
     }
+    server.term().attends(GATEWAY, 1, new FakeData(server.term(), GATEWAY));
     Map<JobKind, Task> tasks = new EnumMap<>(new BranchTasks(server.channels).byKind());
     tasks.putAll(BackupJobs.tasks());
     Term term = server.term();

@@ -47,6 +47,8 @@ final class TenantIsolationTest {
   private static final Map<String, String> BODIES = Map.ofEntries(Map.entry("tables", "{'name':'NAME'}"),
       Map.entry("rename", "{'name':'NAME'}"), Map.entry("branches", "{'name':'NAME'}"),
       Map.entry("restore", "{'name':'NAME'}"), Map.entry("reset", "{'keepAs':'NAME'}"),
+      Map.entry("query", "{'commands':[['GET','k']]}"), Map.entry("commands", "{'commands':[['DEL','k']]}"),
+      Map.entry("access-tokens", "{'name':'NAME'}"), Map.entry("scaling", "{}"),
       Map.entry("ttl", "{'ttl':'1d'}"), Map.entry("eviction", "{'eviction':'allkeys-lru'}"),
       Map.entry("tokens", "{'name':'NAME','role':'admin'}"),
       Map.entry("password", "{'password':'new password'}"),
@@ -212,7 +214,8 @@ final class TenantIsolationTest {
 
   /** Removes what is random: the end of a backup id, and ETags that are hashes. A counter in an ETag stays. */
   private static String normalize(String text) {
-    return text.replaceAll("(\\d{8}-\\d{6})-\\p{XDigit}{8}", "$1").replaceAll("\"\\d{7,}\\\\?\"", "HASH");
+    return text.replaceAll("(\\d{8}-\\d{6})-\\p{XDigit}{8}", "$1").replaceAll("pikat?_[\\w-]+", "SECRET")
+        .replaceAll("\"\\d{7,}\\\\?\"", "HASH");
   }
 
   private static String body(Route route, String name) {

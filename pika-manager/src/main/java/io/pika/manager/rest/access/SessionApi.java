@@ -15,6 +15,7 @@ import io.pika.manager.state.access.AccountRecord;
 import io.pika.manager.state.access.LoginRecord;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.access.TokenRecord;
+import io.pika.manager.state.request.Expected;
 import io.pika.manager.state.request.Request;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -91,7 +92,33 @@ public final class SessionApi {
       throw refused();
     }
     call.answer(200, view(call.term().state().access().account(begun.account()),
-        call.term().state().token(begun.token()), begun).put("csrf", LoginCookie.csrfOf(secret)));
+        call.term().state().token(begun.token()), begun).put("csrf", LoginCookie.csrfOf(secret))
+        .put("currency", currency(call)));
+  }
+
+  /** Counts a single sign-on against its address, until {@link #beginExternal} succeeds. */
+  public void countAttempt(Call call) {
+    count(call, addresses, network(call.caller().address()));
+  }
+
+  public void recordRefusal(Call call, String account, String why) {
+    refusals.add(call, subject(account), why);
+  }
+
+  /** For somebody whom the identity provider vouches for. The account gets the role, and is created without a usable password. */
+  public void beginExternal(Call call, String account, Role role) throws InterruptedException {
+    Request.Author author = new Request.Author(account, call.caller().address());
+    AccountRecord known = call.term().state().access().account(account);
+    String hash = known == null ? passwords.hashOfNobody() : known.passwordHash();
+    if (known == null || known.role() != role) {
+      StateChanges.decide(call, new Request.PutAccount(account, role, known == null ? hash : null,
+          Expected.version(known == null ? 0 : known.changedAtMs())), author);
+    }
+    String secret = Tokens.random(random);
+    StateChanges.decide(call, new Request.BeginLogin(Tokens.hash(secret), account, hash, 0), author);
+    endEarlier(call);
+    call.rememberLogin(secret);
+    addresses.forgive(network(call.caller().address()));
   }
 
   /** Whoever logs in again in a browser was somebody there before, and is not any more. */
@@ -100,6 +127,10 @@ public final class SessionApi {
     if (secret != null) {
       StateChanges.decide(call, new Request.EndLogin(Tokens.hash(secret)));
     }
+  }
+
+  private static String currency(Call call) {
+    return call.term().metering().options().prices().currency();
   }
 
   private static String text(@Nullable String value) {
@@ -172,7 +203,7 @@ public final class SessionApi {
         call.term().state().token(caller.token()), caller.login());
     String secret = caller.login() == null ? null : call.loginSecret();
     if (secret != null) {
-      json.put("csrf", LoginCookie.csrfOf(secret));
+      json.put("csrf", LoginCookie.csrfOf(secret)).put("currency", currency(call));
     }
     call.answer(200, json);
   }

@@ -3,6 +3,7 @@ package io.pika.manager.rest.access;
 import io.grpc.StatusRuntimeException;
 import io.javalin.http.HandlerType;
 import io.pika.manager.rest.backup.BackupsApi;
+import io.pika.manager.rest.data.DataApi;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.Route;
@@ -20,7 +21,7 @@ public final class TenantGate {
   private static final Set<String> PUBLIC_CONFLICTS = Set.of("table_exists", "table_quota_exceeded",
       "table_not_ready",
       "database_name", "not_serverless", "outside_window", "too_many", "too_large_in_all", "too_many_tokens",
-      "too_many_accounts", "too_many_jobs", "too_many_backups", "no_session", "no_account",
+      "too_many_accounts", "too_many_jobs", "too_many_backups", "no_session", "no_account", "user_exists",
       MemoryAdmission.CODE);
 
   private final LongSupplier nowMs;
@@ -40,7 +41,8 @@ public final class TenantGate {
       throw ApiError.operatorsOnly();
     }
     // Reading backups lists the object store, which costs more than most changes.
-    boolean cheap = route.method().equals(HandlerType.GET) && !route.path().startsWith(BackupsApi.BACKUPS);
+    boolean cheap = route.path().equals(DataApi.QUERY)
+        || (route.method().equals(HandlerType.GET) && !route.path().startsWith(BackupsApi.BACKUPS));
     long waitSeconds = (cheap ? reads : changes).begin(call.caller().tenantName(), nowMs.getAsLong());
     if (waitSeconds > 0 || !inFlight.tryAcquire(call.caller().tenant())) {
       call.answerHeader("Retry-After", Long.toString(Math.max(1, waitSeconds)));

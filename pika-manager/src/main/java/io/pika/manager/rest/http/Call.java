@@ -117,19 +117,23 @@ public final class Call {
 
   /** The body, which has to be one JSON object. */
   public JsonFields body() {
-    return fields(bytes());
+    return body(MAX_BODY_BYTES);
   }
 
-  private byte[] bytes() {
+  public JsonFields body(int maxBytes) {
+    return fields(bytes(maxBytes));
+  }
+
+  private byte[] bytes(int maxBytes) {
     byte[] bytes;
     try (InputStream in = exchange.body()) {
-      bytes = in.readNBytes(MAX_BODY_BYTES + 1);
+      bytes = in.readNBytes(maxBytes + 1);
     } catch (IOException brokenOff) {
       throw ApiError.badRequest("incomplete_body", "the request body is incomplete", "");
     }
-    if (bytes.length > MAX_BODY_BYTES) {
+    if (bytes.length > maxBytes) {
       throw new ApiError(413, "body_too_large",
-          "the request body is larger than " + MAX_BODY_BYTES + " bytes", "");
+          "the request body is larger than " + maxBytes + " bytes", "");
     }
     return bytes;
   }
@@ -153,14 +157,14 @@ public final class Call {
 
   /** For a route that takes no body. */
   public void refuseBody() {
-    if (bytes().length > 0) {
+    if (bytes(MAX_BODY_BYTES).length > 0) {
       throw ApiError.badRequest("unexpected_body", "this route takes no body", "");
     }
   }
 
   /** For a route that takes nothing, which some clients say with an empty object. */
   public void refuseFields() {
-    byte[] bytes = bytes();
+    byte[] bytes = bytes(MAX_BODY_BYTES);
     if (bytes.length > 0) {
       fields(bytes).end();
     }
@@ -201,6 +205,10 @@ public final class Call {
     OwnPages.check(exchange.context());
   }
 
+  public void checkOwnPagesUnlessNavigation() {
+    OwnPages.checkUnlessNavigation(exchange.context());
+  }
+
   @Nullable
   public String loginSecret() {
     return LoginCookie.read(exchange.context(), term);
@@ -208,6 +216,19 @@ public final class Call {
 
   public void rememberLogin(String secret) {
     LoginCookie.write(exchange.context(), term, secret);
+  }
+
+  /** Ties a single sign-on to this browser. Null removes the secret. */
+  public void rememberSignOn(@Nullable String secret) {
+    LoginCookie.writeSignOn(exchange.context(), term, secret);
+  }
+
+  public @Nullable String signOnSecret() {
+    return LoginCookie.readSignOn(exchange.context(), term);
+  }
+
+  public void redirect(String location) {
+    exchange.context().status(303).header("Location", location).header("Cache-Control", "no-store");
   }
 
   public void forgetLogin() {

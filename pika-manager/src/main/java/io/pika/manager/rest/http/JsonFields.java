@@ -95,14 +95,26 @@ public final class JsonFields {
   }
 
   public List<String> texts(String name) {
+    return texts(name, take(name), "a list of strings");
+  }
+
+  public List<List<String>> listsOfTexts(String name) {
     JsonNode value = take(name);
+    String wanted = "a list of lists of strings";
     if (value == null || !value.isArray()) {
-      throw wrongType(name, "a list of strings");
+      throw wrongType(name, wanted);
+    }
+    return value.valueStream().map(each -> texts(name, each, wanted)).toList();
+  }
+
+  private static List<String> texts(String name, @Nullable JsonNode value, String wanted) {
+    if (value == null || !value.isArray()) {
+      throw wrongType(name, wanted);
     }
     List<String> texts = new ArrayList<>();
     for (JsonNode each : value) {
       if (!each.isString()) {
-        throw wrongType(name, "a list of strings");
+        throw wrongType(name, wanted);
       }
       texts.add(each.asString());
     }

@@ -12,26 +12,42 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoginCookie {
   public static final String CSRF_HEADER = "X-Pika-Csrf";
+  private static final String SIGN_ON = "-sso";
   private static final int MAX_CHARS = 128;
 
   private LoginCookie() {}
 
   public static @Nullable String read(Context context, Term term) {
-    String secret = context.cookie(name(context, term));
+    return read(context, name(context, term));
+  }
+
+  static @Nullable String readSignOn(Context context, Term term) {
+    return read(context, name(context, term) + SIGN_ON);
+  }
+
+  /** It has to arrive with the redirect from the identity provider, which is another site. */
+  static void writeSignOn(Context context, Term term, @Nullable String secret) {
+    set(context,
+        name(context, term) + SIGN_ON + (secret == null ? "=; Max-Age=0" : "=" + secret + "; Max-Age=600"),
+        "Lax");
+  }
+
+  private static @Nullable String read(Context context, String name) {
+    String secret = context.cookie(name);
     return secret == null || secret.isEmpty() || secret.length() > MAX_CHARS ? null : secret;
   }
 
   static void write(Context context, Term term, String secret) {
-    set(context, name(context, term) + "=" + secret);
+    set(context, name(context, term) + "=" + secret, "Strict");
   }
 
   static void remove(Context context, Term term) {
-    set(context, name(context, term) + "=; Max-Age=0");
+    set(context, name(context, term) + "=; Max-Age=0", "Strict");
   }
 
-  private static void set(Context context, String nameAndValue) {
-    context.header("Set-Cookie",
-        nameAndValue + "; Path=/; HttpOnly; SameSite=Strict"
+  private static void set(Context context, String nameAndValue, String sameSite) {
+    context.res().addHeader("Set-Cookie",
+        nameAndValue + "; Path=/; HttpOnly; SameSite=" + sameSite
             + (Entrance.isSecure(context) ? "; Secure" : ""));
   }
 

@@ -16,6 +16,13 @@ public final class OwnPages {
     }
   }
 
+  /** Also lets another site send the browser here, as an identity provider does. */
+  public static void checkUnlessNavigation(Context context) {
+    if (!"navigate".equals(context.header("Sec-Fetch-Mode"))) {
+      check(context);
+    }
+  }
+
   /** By what browsers send that are older, or do not trust plain HTTP. */
   private static boolean isOwn(Context context) {
     String origin = context.header("Origin");

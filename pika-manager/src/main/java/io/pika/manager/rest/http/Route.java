@@ -35,6 +35,11 @@ public record Route(HandlerType method, String path, @Nullable Role role, Handle
     return new Route(HandlerType.POST, path, null, handler);
   }
 
+  /** The same for a GET. */
+  public static Route openGet(String path, Handler handler) {
+    return new Route(HandlerType.GET, path, null, handler);
+  }
+
   public static Route get(String path, Role role, Handler handler) {
     return new Route(HandlerType.GET, path, role, handler);
   }

@@ -34,7 +34,7 @@ public final class KeysApi {
   public List<Route> routes() {
     return List.of(Route.get("/api/v1/nodes/{node}/hot-keys", Role.VIEWER, KeysApi::hotOfNode),
         Route.get("/api/v1/tables/{table}/hot-keys", Role.VIEWER, KeysApi::hotOfTable),
-        Route.get("/api/v1/tables/{table}/big-keys", Role.VIEWER, KeysApi::big));
+        Route.get("/api/v1/tables/{table}/big-keys", Role.VIEWER, KeysApi::big).forTenants());
   }
 
   private static void hotOfNode(Call call) throws InterruptedException {
@@ -96,8 +96,11 @@ public final class KeysApi {
     ArrayNode list = json.putArray("keys");
     keys.stream().limit(limit).forEach(each -> {
       BigKey key = each.key;
-      ObjectNode entry = list.addObject().put("slot", key.getSlot()).put("node", each.node)
-          .put("type", key.getType()).put("bytes", key.getBytes());
+      ObjectNode entry = list.addObject().put("slot", key.getSlot());
+      if (!call.caller().isTenant()) {
+        entry.put("node", each.node);
+      }
+      entry.put("type", key.getType()).put("bytes", key.getBytes());
       if (!key.getType().equals("string")) {
         entry.put("elements", key.getElements());
       }
@@ -125,8 +128,12 @@ public final class KeysApi {
   }
 
   /** What is missing is said: a list without it would look whole. */
-  private static void finish(Call call, ObjectNode json, List<Integer> silent) {
-    silent.forEach(json.putArray("silentNodes")::add);
+  static void finish(Call call, ObjectNode json, List<Integer> silent) {
+    if (call.caller().isTenant()) {
+      json.put("complete", silent.isEmpty());
+    } else {
+      silent.forEach(json.putArray("silentNodes")::add);
+    }
     call.answer(200, json);
   }
 }

@@ -8,21 +8,24 @@ import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.JsonFields;
 import io.pika.manager.rest.http.Route;
 import io.pika.manager.rest.input.Lookup;
+import io.pika.manager.rest.input.SelfService;
+import io.pika.manager.rest.input.SizeField;
 import io.pika.manager.rest.job.StateChanges;
 import io.pika.manager.scaling.CapacityReports;
 import io.pika.manager.state.access.Role;
+import io.pika.manager.state.access.TenantBounds;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A serverless table's scaling bounds, size and load. Only operators set the bounds, because no quota limits a tenant's part of the pool. */
+/** A serverless table's scaling bounds, size and load. */
 public final class ScalingApi {
   private static final String PATH = "/api/v1/tables/{table}/scaling";
 
   public List<Route> routes() {
     return List.of(Route.get(PATH, Role.VIEWER, call -> answer(call, find(call))).forTenants(),
-        Route.put(PATH, Role.OPERATOR, ScalingApi::setBounds));
+        Route.put(PATH, Role.OPERATOR, ScalingApi::setBounds).forTenants());
   }
 
   private static TableRecord find(Call call) {
@@ -38,22 +41,16 @@ public final class ScalingApi {
     JsonFields body = call.body();
     TableRecord table = find(call);
     Scaling before = table.asServerless().scaling();
-    Request request = new Request.SetScaling(table.id(), parse(body.object("min"), before.min()),
-        parse(body.object("max"), before.max()));
+    ComputeSize min = SizeField.parse(body.object("min"), before.min());
+    ComputeSize max = SizeField.parse(body.object("max"), before.max());
     body.end();
-    StateChanges.decideIfUnchanged(call, request, table.id());
-    answer(call, Lookup.table(call.term(), Integer.toString(table.id())));
-  }
-
-  private static ComputeSize parse(JsonFields fields, ComputeSize before) {
-    double halfUnits = 2 * fields.number("units", before.halfUnits() / 2.0);
-    if (halfUnits != Math.rint(halfUnits)) {
-      throw ApiError.badRequest("invalid_field", "the field units must be a multiple of 0.5", "");
+    if (call.caller().isTenant()) {
+      TenantBounds bounds = Lookup.callerTenant(call).bounds();
+      SelfService.checkSize(bounds, before.min(), min);
+      SelfService.checkSize(bounds, before.max(), max);
     }
-    ComputeSize size = new ComputeSize((int) halfUnits, fields.integer("readers", before.readers()),
-        fields.integer("writers", before.writers()));
-    fields.end();
-    return size;
+    StateChanges.decideIfUnchanged(call, new Request.SetScaling(table.id(), min, max), table.id());
+    answer(call, Lookup.table(call.term(), Integer.toString(table.id())));
   }
 
   private static void answer(Call call, TableRecord table) {

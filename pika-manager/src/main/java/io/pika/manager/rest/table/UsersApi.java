@@ -136,6 +136,19 @@ public final class UsersApi {
     answer(call, now);
   }
 
+  /** Adds a user whose name must be free. */
+  public static void create(Call call, TableRecord table, String name, StoredUser user)
+      throws InterruptedException {
+    change(call, table, () -> {
+      if (call.term().state().attachments(table.holder(), AttachmentKind.USER)
+          .containsKey(new AttachmentKey(table.holder(), AttachmentKind.USER, name))) {
+        throw new ApiError(409, "user_exists", "there is already a user or token " + name,
+            "choose another name, or delete that user first");
+      }
+      return AttachmentEdit.put(name, user.encode());
+    });
+  }
+
   private static void refuse(String name, List<String> rules, boolean contradicts) {
     if (name.equals(StoredUser.DEFAULT)) {
       throw ApiError.badRequest("invalid_name", "the user default is managed through the table's password",

@@ -1,11 +1,13 @@
 package io.pika.manager.rest.tenant;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.ComputeSize;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Limits;
 import io.pika.core.model.LoginToken;
 import io.pika.core.model.Tenant;
 import io.pika.core.net.Cidr;
+import io.pika.manager.control.ServerlessControl;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.JsonFields;
@@ -14,12 +16,15 @@ import io.pika.manager.rest.input.ComputeField;
 import io.pika.manager.rest.input.Lookup;
 import io.pika.manager.rest.input.Pages;
 import io.pika.manager.rest.input.Passwords;
+import io.pika.manager.rest.input.SelfService;
+import io.pika.manager.rest.input.SizeField;
 import io.pika.manager.rest.job.StateChanges;
 import io.pika.manager.rest.view.CallerViews;
-import io.pika.manager.rest.view.ServerlessViews;
+import io.pika.manager.rest.view.Endpoint;
 import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.access.Role;
+import io.pika.manager.state.access.TenantBounds;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.request.ComputeRequest;
 import io.pika.manager.state.request.Refusal;
@@ -130,10 +135,15 @@ public final class TenantsApi {
     List<Cidr> allowList = allowList(body);
     ComputeClass compute = ComputeField.optional(body);
     Optional<Boolean> shared = sharedDatabases(body);
+    JsonFields selfService = body.has("selfService") ? body.object("selfService") : null;
     body.end();
-    if (call.caller().isTenant() && (!limits.isEmpty() || compute != null)) {
-      throw ApiError.operatorsOnly();
+    if (call.caller().isTenant()) {
+      if (selfService != null || compute != null) {
+        throw ApiError.operatorsOnly();
+      }
+      SelfService.checkLimits(Lookup.callerTenant(call).bounds(), limits);
     }
+    TenantBounds bounds = selfService == null ? null : bounds(selfService, Lookup.tenant(call).bounds());
     int id = Lookup.tenant(call).id();
     boolean switches = shared.isPresent() && shared.get() != Lookup.tenant(call).tenant().sharedDatabases();
     Refusal conflict = switches && shared.get() ? SharedDatabases.conflict(call.term().state(), id) : null;
@@ -142,14 +152,30 @@ public final class TenantsApi {
     }
     StateChanges.decide(call,
         id == Tenant.DEFAULT_ID && compute != null && limits.isEmpty() && allowList == null && !switches
-            ? new ComputeRequest.SetDefaultCompute(compute)
-            : new Request.UpdateTenant(id, limits, allowList, compute, call.expected()));
+            && bounds == null
+                ? new ComputeRequest.SetDefaultCompute(compute)
+                : new Request.UpdateTenant(id, limits, allowList, compute, bounds, call.expected()));
     if (switches) {
       new AttachmentCopies(call.term().state(), request -> StateChanges.decide(call, request))
           .shareDatabases(id, shared.get());
     }
     awaitNodes(call);
     answer(call, 200, Lookup.tenant(call));
+  }
+
+  private static TenantBounds bounds(JsonFields fields, TenantBounds before) {
+    long cents = fields.has("spendLimitCents")
+        ? fields.nonNegative("spendLimitCents", MAX_COUNT)
+        : before.spendLimitCents();
+    ComputeSize size = SizeField.parse(fields, before.size());
+    if (!ComputeSize.DEFAULT.isAtMost(size) || !size
+        .isAtMost(
+            new ComputeSize(ComputeSize.MAX_HALF_UNITS, ComputeSize.MAX_READERS, ComputeSize.MAX_WRITERS))) {
+      throw ApiError.badRequest("invalid_field", "selfService has a size that no table can have",
+          "use up to " + ComputeSize.MAX_HALF_UNITS / 2 + " units and " + ComputeSize.MAX_READERS
+              + " readers, and 1 to " + ComputeSize.MAX_WRITERS + " writers");
+    }
+    return new TenantBounds(cents, size);
   }
 
   private static Optional<Boolean> sharedDatabases(JsonFields body) {
@@ -252,6 +278,9 @@ public final class TenantsApi {
       Passwords.@Nullable Generated generated) {
     ObjectNode json = view(call, tenant);
     call.answerVersion(tenant.settingsVersion());
+    if (status == 201 && call.term().serverless().isAbsent()) {
+      json.put("warning", ServerlessControl.ABSENT);
+    }
     if (generated != null) {
       json.put("generatedPassword", generated.password()).put("generatedToken",
           new LoginToken(tenant.name(), Bytes.of(generated.password())).encode());
@@ -275,7 +304,14 @@ public final class TenantsApi {
     json.put("compute", compute.setting().word()).put("promotion", Views.word(compute.promotion()));
     if (tenant.id() != Tenant.DEFAULT_ID) {
       json.put("databases", tenant.tenant().sharedDatabases() ? "shared" : "separate");
-      ServerlessViews.tenantUrl(call.term(), tenant.name()).ifPresent(url -> json.put("url", url));
+      Endpoint.of(call.term()).ifPresent(endpoint -> {
+        json.put("url", endpoint.tenantUrl(tenant.name()));
+        endpoint.httpUrl(tenant.name()).ifPresent(url -> json.put("httpUrl", url));
+      });
+      TenantBounds bounds = tenant.bounds();
+      json.putObject("selfService").put("spendLimitCents", bounds.spendLimitCents())
+          .put("units", bounds.size().halfUnits() / 2.0).put("readers", bounds.size().readers())
+          .put("writers", bounds.size().writers());
     }
     tenant.limits().byName().forEach(json.putObject("limits")::put);
     tenant.tenant().allowList().stream().map(Cidr::toString).forEach(json.putArray("allowList")::add);

@@ -77,7 +77,8 @@ public final class UsageApi {
       }
       ObjectNode sum = Call.object();
       put(sum, total, prices);
-      out.write("],\"total\":" + Call.JSON.writeValueAsString(sum) + "}");
+      out.write("],\"total\":" + Call.JSON.writeValueAsString(sum) + ",\"currency\":\"" + prices.currency()
+          + "\"}");
     } catch (IOException disconnected) {
       LOG.debug("cannot send a usage report: {}", disconnected.getMessage());
     }
@@ -134,7 +135,8 @@ public final class UsageApi {
         .put("storedBytes", budget.storedBytes()).put("allowancePercent", budget.allowancePercent())
         .put("spendPercent", budget.spendPercent()).put("throttled", budget.isExhausted())
         .put("baselineRequestUnitsPerSecond", metering.options().baselineRate());
-    body.put("historyBytes", Tiering.historyBytesOfTenant(call.term(), tenant.id()));
+    body.put("currency", metering.options().prices().currency()).put("historyBytes",
+        Tiering.historyBytesOfTenant(call.term(), tenant.id()));
     put(body.putObject("total"), budget.used(), metering.options().prices());
     ArrayNode alerts = body.putArray("alerts");
     metering.alerts().of(tenant.id())

@@ -1,6 +1,7 @@
 package io.pika.manager.rest.view;
 
 import io.pika.core.model.TableState;
+import io.pika.core.model.Tenant;
 import io.pika.core.model.TenantNames;
 import io.pika.manager.control.Term;
 import io.pika.manager.rest.body.JobBody;
@@ -22,7 +23,8 @@ public record CallerViews(Term term, Caller caller) {
   private static final Set<String> TABLE_FIELDS = Set.of("tenant", "database", "limits", "slots", "state",
       "blocked",
       "crossSlot", "replicas", "acks", "password", "createdAt", "etag", "operationsPerSecond", "latencyP50Us",
-      "latencyP99Us", "crossSlotPerSecond", "crossSlotShare", "keys", "bytes", "serverless", "eviction");
+      "latencyP99Us", "crossSlotPerSecond", "crossSlotShare", "keys", "bytes", "storedBytes", "serverless",
+      "eviction");
   private static final Set<String> SERVERLESS_FIELDS = Set.of("state", "suspendAfter", "suspendAfterMs",
       "retention", "retentionMs", "url", "readConsistency", "computeClass", "runsOn");
   private static final Set<String> JOB_FIELDS = Set.of("kind", "status", "createdAt", "finishedAt", "steps",
@@ -34,6 +36,9 @@ public record CallerViews(Term term, Caller caller) {
 
   public ObjectNode table(TableRecord table) {
     ObjectNode json = Call.tree(Views.table(term, table, null));
+    if (table.tenant() != Tenant.DEFAULT_ID) {
+      json.put("storedBytes", term.metering().storedBytes(table.id()));
+    }
     if (!caller.isTenant()) {
       return json;
     }

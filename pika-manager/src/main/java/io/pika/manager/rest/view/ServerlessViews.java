@@ -2,16 +2,13 @@ package io.pika.manager.rest.view;
 
 import io.pika.core.model.ComputeLayout;
 import io.pika.core.model.Handover;
-import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
-import io.pika.core.model.Tenant;
 import io.pika.core.model.TenantNames;
 import io.pika.core.rpc.TableTiering;
 import io.pika.core.rpc.TieringStatus;
-import io.pika.core.settings.HostPort;
 import io.pika.manager.control.LayoutControl;
 import io.pika.manager.control.Term;
 import io.pika.manager.rest.body.NodeBody;
@@ -33,9 +30,7 @@ import io.pika.manager.status.StorageHealth;
 import io.pika.manager.status.Tiering;
 import io.pika.manager.status.WalGroupHealth;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON of serverless tables and services. */
@@ -64,7 +59,7 @@ public final class ServerlessViews {
         isRelocating(table), layouts.waiting().getOrDefault(table.id(), ""),
         layouts.error(table.id()), compute(term, table),
         handover == null ? null : new TableBody.Handover(Views.word(handover.stage()), handover.reason()),
-        endpoint(term).map(node -> url(node, table)).orElse(null),
+        Endpoint.of(term).map(endpoint -> endpoint.url(table)).orElse(null),
         Tiering.ofTable(term, table.id()).map(ServerlessViews::tiering).orElse(null),
         ComputeClasses.scales(table) ? ComputeClass.DEDICATED.word() : policy.setting().word(),
         Views.word(policy.promotion()),
@@ -114,34 +109,6 @@ public final class ServerlessViews {
         ? null
         : new ServerlessBody.Labels(node.info().machine(), Revisions.of(node), node.draining(),
             term.state().isInPool(node) ? null : classOf(node));
-  }
-
-  /** A gateway, preferably a live one. Data nodes also route to serverless tables, so they are the fallback. */
-  private static Optional<NodeInfo> endpoint(Term term) {
-    return term.state().nodes().stream().map(NodeRecord::info)
-        .filter(node -> node.has(NodeRole.GATEWAY) || node.has(NodeRole.DATA))
-        .min(Comparator.comparing((NodeInfo node) -> !node.has(NodeRole.GATEWAY))
-            .thenComparing(node -> !term.reports().of(node.id()).isAlive()));
-  }
-
-  /** The URL for a login as the tenant. */
-  public static Optional<String> tenantUrl(Term term, String tenant) {
-    return endpoint(term).map(node -> origin(node, tenant));
-  }
-
-  private static String url(NodeInfo node, TableRecord table) {
-    if (!table.passwordHash().isEmpty()) {
-      return origin(node, table.name().replace("/", "%2F"));
-    }
-    return origin(node, table.tenant() == Tenant.DEFAULT_ID ? "" : TenantNames.tenantOf(table.name())) + "/"
-        + table.database();
-  }
-
-  /** The placeholder is needed because redis-cli reads a lone name before the {@code @} as the password. */
-  private static String origin(NodeInfo node, String login) {
-    boolean tls = node.tlsPort() != 0;
-    return (tls ? "rediss://" : "redis://") + (login.isEmpty() ? "" : login + ":PASSWORD@")
-        + new HostPort(node.host(), tls ? node.tlsPort() : node.clientPort());
   }
 
   public static ServerlessBody status(Term term) {

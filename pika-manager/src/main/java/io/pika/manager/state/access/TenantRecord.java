@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * @param attached topology version of the last change to the attachments of its shared databases, by kind
  */
 public record TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Sequences sequences,
-    int descriptorCursor, ComputePolicy compute, Map<AttachmentKind, Long> attached) {
+    int descriptorCursor, ComputePolicy compute, Map<AttachmentKind, Long> attached, TenantBounds bounds) {
   public static final TenantRecord DEFAULT = created(Tenant.DEFAULT, 0, 0);
 
   /**
@@ -34,7 +34,8 @@ public record TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Se
 
   public TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Sequences sequences,
       int descriptorCursor) {
-    this(tenant, createdAtMs, deleting, sequences, descriptorCursor, ComputePolicy.DEDICATED, Map.of());
+    this(tenant, createdAtMs, deleting, sequences, descriptorCursor, ComputePolicy.DEDICATED, Map.of(),
+        TenantBounds.NONE);
   }
 
   public TenantRecord {
@@ -44,7 +45,8 @@ public record TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Se
   public TenantRecord withAttached(AttachmentKind kind, long version) {
     Map<AttachmentKind, Long> after = new TreeMap<>(attached);
     after.put(kind, version);
-    return new TenantRecord(tenant, createdAtMs, deleting, sequences, descriptorCursor, compute, after);
+    return new TenantRecord(tenant, createdAtMs, deleting, sequences, descriptorCursor, compute, after,
+        bounds);
   }
 
   public static TenantRecord created(Tenant tenant, long atMs, int firstTable) {
@@ -67,24 +69,31 @@ public record TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Se
   public long settingsVersion() {
     return SettingsVersion.of(tenant.passwordHash() + limits().byName() + tenant.allowList()
         + (compute.setting() == ComputeClass.DEDICATED ? "" : compute.setting().word())
-        + (tenant.sharedDatabases() ? " shared" : ""));
+        + (tenant.sharedDatabases() ? " shared" : "") + (bounds.equals(TenantBounds.NONE) ? "" : bounds));
   }
 
   public TenantRecord with(Tenant changed) {
-    return new TenantRecord(changed, createdAtMs, deleting, sequences, descriptorCursor, compute, attached);
+    return new TenantRecord(changed, createdAtMs, deleting, sequences, descriptorCursor, compute, attached,
+        bounds);
   }
 
   public TenantRecord with(ComputePolicy changed) {
-    return new TenantRecord(tenant, createdAtMs, deleting, sequences, descriptorCursor, changed, attached);
+    return new TenantRecord(tenant, createdAtMs, deleting, sequences, descriptorCursor, changed, attached,
+        bounds);
+  }
+
+  public TenantRecord with(TenantBounds changed) {
+    return new TenantRecord(tenant, createdAtMs, deleting, sequences, descriptorCursor, compute, attached,
+        changed);
   }
 
   public TenantRecord withDescriptorCursor(int table) {
-    return new TenantRecord(tenant, createdAtMs, deleting, sequences, table, compute, attached);
+    return new TenantRecord(tenant, createdAtMs, deleting, sequences, table, compute, attached, bounds);
   }
 
   public TenantRecord asDeleting() {
     return new TenantRecord(tenant.withPasswordHash(""), createdAtMs, true,
-        sequences, 0, compute, attached);
+        sequences, 0, compute, attached, bounds);
   }
 
   public TenantRecord databaseTaken(int number) {
@@ -99,6 +108,7 @@ public record TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Se
   }
 
   private TenantRecord withSequences(Sequences changed) {
-    return new TenantRecord(tenant, createdAtMs, deleting, changed, descriptorCursor, compute, attached);
+    return new TenantRecord(tenant, createdAtMs, deleting, changed, descriptorCursor, compute, attached,
+        bounds);
   }
 }

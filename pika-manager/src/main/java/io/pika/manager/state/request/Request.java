@@ -20,6 +20,7 @@ import io.pika.core.model.WalGroup;
 import io.pika.core.net.Cidr;
 import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.access.Role;
+import io.pika.manager.state.access.TenantBounds;
 import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.Move;
@@ -399,7 +400,12 @@ public sealed interface Request {
 
   /** Changes the limits that are named as in {@link Limits#byName}. A null allow list or class stays as it is. */
   record UpdateTenant(int tenant, Map<String, Long> limits, @Nullable List<Cidr> allowList,
-      @Nullable ComputeClass compute, Expected expected) implements OfTenant {}
+      @Nullable ComputeClass compute, @Nullable TenantBounds bounds, Expected expected) implements OfTenant {
+    public UpdateTenant(int tenant, Map<String, Long> limits, @Nullable List<Cidr> allowList,
+        @Nullable ComputeClass compute, Expected expected) {
+      this(tenant, limits, allowList, compute, null, expected);
+    }
+  }
 
   /** An empty hash removes the password. */
   record SetTenantPassword(int tenant, String passwordHash, Expected expected) implements OfTenant {}

@@ -13,6 +13,7 @@ import io.pika.manager.state.Change;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.access.AccountRecord;
 import io.pika.manager.state.access.LoginRecord;
+import io.pika.manager.state.access.TenantBounds;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.access.TokenRecord;
 import io.pika.manager.state.cluster.NodeRecord;
@@ -179,6 +180,12 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
       putCompute(facts, tenant.compute());
       if (tenant.tenant().sharedDatabases()) {
         facts.put("databases", "shared");
+      }
+      TenantBounds bounds = tenant.bounds();
+      if (!bounds.equals(TenantBounds.NONE)) {
+        facts.put("selfService",
+            "cents " + bounds.spendLimitCents() + ", units " + bounds.size().halfUnits() / 2.0
+                + ", readers " + bounds.size().readers() + ", writers " + bounds.size().writers());
       }
     }
     return facts;

@@ -137,7 +137,7 @@ public final class TenantTables {
   }
 
   /** A tenant's tables db0 to db15 are always its databases 0 to 15. */
-  private static OptionalInt numberInName(String name) {
+  public static OptionalInt numberInName(String name) {
     Matcher matcher = DATABASE_NAME.matcher(TenantNames.localOf(name));
     int number = TenantNames.isQualified(name) && matcher.matches()
         ? Integer.parseInt(matcher.group(1))

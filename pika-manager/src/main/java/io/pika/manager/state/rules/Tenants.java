@@ -125,6 +125,9 @@ public final class Tenants {
   private static Decision update(StateView state, TenantRecord tenant, Request.UpdateTenant update) {
     ComputeClass compute = update.compute();
     Refusal tooNew = ComputeChanges.levelRefusal(state, compute);
+    tooNew = tooNew == null && update.bounds() != null
+        ? IdentityChanges.levelRefusal(state, "self-service bounds")
+        : tooNew;
     if (tooNew != null) {
       return new Decision.Rejected(tooNew);
     }
@@ -134,7 +137,8 @@ public final class Tenants {
             .with(new Tenant(before.id(), before.name(), before.passwordHash(),
                 before.limits().with(update.limits()),
                 Objects.requireNonNullElse(update.allowList(), before.allowList()), before.sharedDatabases()))
-            .with(compute == null ? tenant.compute() : ComputePolicy.of(compute)));
+            .with(compute == null ? tenant.compute() : ComputePolicy.of(compute))
+            .with(Objects.requireNonNullElse(update.bounds(), tenant.bounds())));
   }
 
   private static Decision change(StateView state, TenantRecord tenant, TenantRecord changed) {
