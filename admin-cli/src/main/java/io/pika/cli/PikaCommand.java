@@ -5,6 +5,8 @@ import io.pika.cli.command.ExitCode;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.command.access.AccountCommands;
 import io.pika.cli.command.access.AuditCommand;
+import io.pika.cli.command.access.LoginCommand;
+import io.pika.cli.command.access.ProfileCommands;
 import io.pika.cli.command.access.TokenCommands;
 import io.pika.cli.command.access.UserCommands;
 import io.pika.cli.command.backup.BackupCommands;
@@ -18,6 +20,7 @@ import io.pika.cli.command.cluster.RestartCommand;
 import io.pika.cli.command.cluster.RevisionCommands;
 import io.pika.cli.command.cluster.UpgradeCommands;
 import io.pika.cli.command.cluster.WalCommands;
+import io.pika.cli.command.data.ConnectionStringCommand;
 import io.pika.cli.command.data.ExportCommand;
 import io.pika.cli.command.data.ImportCommand;
 import io.pika.cli.command.data.ShellCommand;
@@ -47,6 +50,7 @@ import io.pika.cli.command.table.RelocateCommand;
 import io.pika.cli.command.table.RestoreCommands;
 import io.pika.cli.command.table.ScaleCommand;
 import io.pika.cli.command.table.TableCommands;
+import io.pika.cli.command.table.TableSetCommand;
 import io.pika.cli.command.tenant.EncryptionCommands;
 import io.pika.cli.command.tenant.TenantCommands;
 import io.pika.cli.command.tenant.UsageCommand;
@@ -114,6 +118,10 @@ public final class PikaCommand implements Runnable {
         new TopCommand(surroundings),
         new DoctorCommand(surroundings),
         new LogsCommand(surroundings),
+        new LoginCommand(surroundings),
+        new ProfileCommands.Logout(surroundings),
+        new ProfileCommands(surroundings),
+        new ConnectionStringCommand(surroundings),
         new TableCommands(surroundings),
         new UserCommands(surroundings),
         new TenantCommands(surroundings),
@@ -154,12 +162,13 @@ public final class PikaCommand implements Runnable {
     commands.forEach(root::addSubcommand);
     CommandLine table = root.getSubcommands().get("table");
     if (table != null) {
-      table.addSubcommand(new RelocateCommand(surroundings))
+      table.addSubcommand(new TableSetCommand(surroundings)).addSubcommand(new RelocateCommand(surroundings))
           .addSubcommand(new ReadConsistencyCommand(surroundings))
           .addSubcommand(new ScaleCommand(surroundings))
           .addSubcommand(new RestoreCommands.Restore(surroundings))
           .addSubcommand(new RestoreCommands.Reset(surroundings));
     }
+    CommandGroups.apply(root);
     root.getCommandSpec().version("pika " + surroundings.version());
     Screen screen = surroundings.screen();
     root.setOut(screen.out());

@@ -31,14 +31,18 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  */
 class RoutesPageTest {
   /** What a command line has instead. */
-  private static final Map<String, String> INSTEAD = Map.of(
-      "POST /api/v1/session", "not needed: uses `--token-file` or `PIKA_TOKEN`",
-      "GET /api/v1/session", "not needed",
-      "DELETE /api/v1/session", "not needed",
-      "PUT /api/v1/session/password", "an admin runs `account set`",
-      "GET /api/v1/events", "not needed: commands poll",
-      "GET /api/v1/version", "`version` prints only the CLI's version",
-      "GET /api/v1/tables/{table}/slots", "included in `table show`");
+  private static final Map<String, String> INSTEAD = Map.ofEntries(
+      Map.entry("GET /api/v1/session/providers", "not needed"),
+      Map.entry("GET /api/v1/session/oidc", "not needed"),
+      Map.entry("GET /api/v1/session/oidc/callback", "not needed"),
+      Map.entry("POST /api/v1/tables/{table}/query", "`shell` connects as a Redis client"),
+      Map.entry("POST /api/v1/tables/{table}/commands", "`shell` connects as a Redis client"),
+      Map.entry("POST /api/v1/session", "not needed: uses `--token-file` or `PIKA_TOKEN`"),
+      Map.entry("DELETE /api/v1/session", "not needed"),
+      Map.entry("PUT /api/v1/session/password", "an admin runs `account set`"),
+      Map.entry("GET /api/v1/events", "not needed: commands poll"),
+      Map.entry("GET /api/v1/version", "`version` prints only the CLI's version"),
+      Map.entry("GET /api/v1/tables/{table}/slots", "included in `table show`"));
   /** Every answer at once: commands take what they look for. */
   private static final String ANSWER = """
       {"id": 7, "status": "done", "name": "shop", "table": "shop", "slots": 64, "role": "viewer", "state": "alive",
@@ -46,7 +50,7 @@ class RoutesPageTest {
        "nodes": [{"id": 7}], "rules": [], "enabled": true, "done": true, "serverless": {}, "ranges": [{"from": 0, "to": 63, "leader": 1, "replicas": [1], "epoch": 1}]}""";
   /** Which manager, how it is written, how long: they change nothing of what is asked for. */
   private static final Set<String> NOT_TRIED = Set.of("--manager", "--token", "--token-file", "--ca-file",
-      "--dir", "--output", "--help", "--version", "--no-wait", "--password-prompt",
+      "--dir", "--profile", "--output", "--help", "--version", "--no-wait", "--password-prompt",
       "--password-stdin");
 
   @TempDir
@@ -61,7 +65,7 @@ class RoutesPageTest {
         Map.of("PIKA_MANAGER", manager), temporary, Path.of("/java"),
         new ByteArrayInputStream("twelve letters and more\n".getBytes(StandardCharsets.UTF_8)),
         OutputStream.nullOutputStream(),
-        question -> "twelve letters and more", "1.2"));
+        question -> "twelve-letters-and-more", "1.2"));
   }
 
   @Test
@@ -83,7 +87,7 @@ class RoutesPageTest {
               : String.join(", ", can.stream().map(command -> "`" + command + "`").toList()))
           .append(" |\n");
     }
-    assertThat(missing).as("routes that no command asks for; these were tried: %s", said).isEmpty();
+    assertThat(missing).as("routes that no command asks for: %s; these were tried: %s", missing, said).isEmpty();
     assertThat(INSTEAD.keySet()).as("has a command by now").doesNotContainAnyElementsOf(commands.keySet());
     PagesTest.check("docs/rest-api.md", table.toString());
   }
@@ -141,6 +145,9 @@ class RoutesPageTest {
     further.add(further.stream().filter(option -> option.stream().noneMatch(settings::contains))
         .flatMap(List::stream)
         .toList());
+    if (command.getCommandName().equals("set") && command.getCommandSpec().findOption("--replicas") != null) {
+      further.add(List.of("--replicas", "7", "--dry-run"));
+    }
     return further.stream().map(more -> {
       List<String> arguments = new ArrayList<>(needed);
       arguments.addAll(more);

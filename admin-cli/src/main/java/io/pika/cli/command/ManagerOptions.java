@@ -1,15 +1,20 @@
 package io.pika.cli.command;
 
 import io.pika.cli.api.ManagerApi;
+import io.pika.cli.command.Profiles.Profile;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.Ports;
 import io.pika.core.text.SecretText;
 import io.pika.core.tls.PemFiles;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +24,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Which manager is asked, and with which token: what the options say, else the environment, else the local cluster's
+ * Which manager is asked, and with which token: what the options say, else the environment, else the current profile, else the local cluster's
  * directory.
  */
 public final class ManagerOptions {
-  @Option(names = "--manager", paramLabel = "URL", split = ",", description = "Manager URL, or a comma-separated list. Default: PIKA_MANAGER, then the local cluster, then http://127.0.0.1:9300.") List<URI> managers = List
+  @Option(names = "--manager", paramLabel = "URL", split = ",", description = "Manager URL, or a comma-separated list. Default: PIKA_MANAGER, then the current profile, then the local cluster, then http://127.0.0.1:9300.") List<URI> managers = List
       .of();
 
   @Option(names = "--token", paramLabel = "TOKEN", description = "API token. It is visible in the process list; prefer --token-file or PIKA_TOKEN.")
@@ -35,6 +40,9 @@ public final class ManagerOptions {
   @Option(names = "--ca-file", paramLabel = "FILE", description = "PEM file of CA certificates for verifying TLS connections. Default: PIKA_CA_FILE, then Java's trust store.")
   @Nullable Path caFile;
 
+  @Option(names = "--profile", paramLabel = "NAME", description = "A profile that login has saved, or local. Default: PIKA_PROFILE, then the current one.")
+  @Nullable String profile;
+
   @Option(names = "--dir", paramLabel = "DIR", description = "Local cluster directory. Default: PIKA_DIR, else .pika in the checkout, or ~/.pika for a package.") public @Nullable Path dir;
 
   @Spec(Spec.Target.MIXEE)
@@ -42,62 +50,135 @@ public final class ManagerOptions {
   public CommandSpec command;
 
   public ManagerApi api(Surroundings surroundings) throws IOException {
+    Optional<Profile> saved = profile(surroundings);
+    if (saved.isPresent()) {
+      return api(surroundings, saved.get());
+    }
     ClusterDir local = surroundings.dir(dir);
-    String bearer = token(surroundings, local);
+    String bearer = givenToken();
+    bearer = bearer == null ? environmentToken(surroundings) : bearer;
+    if (bearer == null && Files.isReadable(local.adminToken())) {
+      bearer = SecretText.read(local.adminToken());
+    }
+    List<URI> named = namedManagers(surroundings);
+    return api(named.isEmpty()
+        ? local.description().orElse(new ClusterDir.Description(1, Ports.DEFAULT_BASE)).managerUrls()
+        : named, bearer, trust(surroundings));
+  }
+
+  /** Options override the profile. PIKA_TOKEN does not, because it may be another cluster's. */
+  public ManagerApi api(Surroundings surroundings, Profile saved) throws IOException {
+    return api(checked(saved.managers().stream()), Objects.requireNonNullElse(givenToken(), saved.token()),
+        trust(surroundings, saved.caFile()));
+  }
+
+  private ManagerApi api(List<URI> addresses, @Nullable String bearer, @Nullable SSLContext trust) {
     // The HTTP client would refuse it with an exception that quotes the header.
     if (bearer != null && !bearer.chars().allMatch(each -> each > ' ' && each <= '~')) {
-      throw new ParameterException(command.commandLine(), "the token must be one word of printable ASCII");
+      throw usage("the token must be one word of printable ASCII");
     }
-    return new ManagerApi(addresses(surroundings, local), bearer, trust(surroundings));
+    return new ManagerApi(addresses, bearer, trust);
+  }
+
+  /** Empty if a manager or a directory is named instead. The launcher of a package always sets PIKA_DIR, to ~/.pika by default. */
+  private Optional<Profile> profile(Surroundings surroundings) throws IOException {
+    Map<String, String> environment = surroundings.environment();
+    if (profile != null && !managers.isEmpty()) {
+      throw usage("give either --profile or --manager");
+    }
+    if (profile == null && (dir != null || !namedManagers(surroundings).isEmpty())) {
+      return Optional.empty();
+    }
+    String name = Objects.requireNonNullElse(profile, environment.getOrDefault("PIKA_PROFILE", ""));
+    String directory = environment.getOrDefault("PIKA_DIR", "");
+    if (name.isEmpty() && !directory.isEmpty() && !directory.equals(environment.get("HOME") + "/.pika")) {
+      return Optional.empty();
+    }
+    Profiles saved = Profiles.read(environment);
+    return saved.find(name.isEmpty() ? saved.current() : name);
+  }
+
+  /** From the options and the environment, with a prompt for the token. */
+  public Profile newProfile(Surroundings surroundings) throws IOException {
+    List<URI> named = namedManagers(surroundings);
+    if (named.isEmpty() || profile != null) {
+      throw usage(
+          "name the profile and its manager like this: ./pika login NAME --manager https://pika.example.com");
+    }
+    String bearer = givenToken();
+    bearer = bearer == null ? environmentToken(surroundings) : bearer;
+    if (bearer == null) {
+      bearer = SecretText.clean(Objects.requireNonNullElse(surroundings.prompt().ask("API token: "), ""),
+          "the token");
+    }
+    if (bearer.isEmpty()) {
+      throw usage("no token was given; without a terminal, use --token-file or PIKA_TOKEN");
+    }
+    Path trusted = caFile(surroundings, "");
+    return new Profile(named.stream().map(URI::toString).toList(), bearer,
+        trusted == null ? "" : trusted.toAbsolutePath().toString());
   }
 
   /** Whether it is the manager of the local cluster's directory that is asked. */
-  public boolean isLocal(Surroundings surroundings) {
-    return managers.isEmpty() && surroundings.environment().getOrDefault("PIKA_MANAGER", "").isEmpty();
+  public boolean isLocal(Surroundings surroundings) throws IOException {
+    return profile(surroundings).isEmpty() && namedManagers(surroundings).isEmpty();
   }
 
   /** Whose certificates are believed; null: those that Java trusts. */
   public @Nullable SSLContext trust(Surroundings surroundings) throws IOException {
-    String fromEnvironment = surroundings.environment().getOrDefault("PIKA_CA_FILE", "");
-    Path file = caFile == null && !fromEnvironment.isEmpty() ? Path.of(fromEnvironment) : caFile;
+    return trust(surroundings, profile(surroundings).map(Profile::caFile).orElse(""));
+  }
+
+  private @Nullable SSLContext trust(Surroundings surroundings, String ofProfile) throws IOException {
+    Path file = caFile(surroundings, ofProfile);
     return file == null ? null : PemFiles.trusting(file);
   }
 
-  private List<URI> addresses(Surroundings surroundings, ClusterDir local) throws IOException {
-    List<URI> addresses = managers;
-    String fromEnvironment = surroundings.environment().getOrDefault("PIKA_MANAGER", "");
-    if (addresses.isEmpty() && !fromEnvironment.isEmpty()) {
-      addresses = Stream.of(fromEnvironment.split(",")).map(each -> URI.create(each.strip())).toList();
-    }
-    if (addresses.isEmpty()) {
-      return local.description().orElse(new ClusterDir.Description(1, Ports.DEFAULT_BASE)).managerUrls();
-    }
-    for (URI address : addresses) {
-      boolean http = "http".equals(address.getScheme()) || "https".equals(address.getScheme());
-      if (!http || address.getHost() == null) {
-        throw new ParameterException(command.commandLine(),
-            "the manager's address is " + address + "; it must be like http://127.0.0.1:9300");
-      }
-    }
-    return addresses;
+  private @Nullable Path caFile(Surroundings surroundings, String ofProfile) {
+    String otherwise = ofProfile.isEmpty()
+        ? surroundings.environment().getOrDefault("PIKA_CA_FILE", "")
+        : ofProfile;
+    return caFile == null && !otherwise.isEmpty() ? Path.of(otherwise) : caFile;
   }
 
-  private @Nullable String token(Surroundings surroundings, ClusterDir local) throws IOException {
+  private List<URI> namedManagers(Surroundings surroundings) {
+    String fromEnvironment = surroundings.environment().getOrDefault("PIKA_MANAGER", "");
+    return checked(managers.isEmpty() && !fromEnvironment.isEmpty() && profile == null
+        ? Stream.of(fromEnvironment.split(","))
+        : managers.stream().map(URI::toString));
+  }
+
+  private List<URI> checked(Stream<String> addresses) {
+    return addresses.map(String::strip).map(text -> {
+      try {
+        URI address = new URI(text);
+        if (text.matches("https?://.*") && address.getHost() != null) {
+          return address;
+        }
+      } catch (URISyntaxException invalid) {
+        // It is refused below.
+      }
+      throw usage("the manager's address is " + text + "; it must be like http://127.0.0.1:9300");
+    }).toList();
+  }
+
+  private ParameterException usage(String problem) {
+    return new ParameterException(command.commandLine(), problem);
+  }
+
+  private @Nullable String givenToken() throws IOException {
     if (token != null) {
       return SecretText.clean(token, "--token");
     }
     Path chosen = tokenFile;
-    if (chosen != null) {
-      if (!Files.isReadable(chosen)) {
-        throw new ParameterException(command.commandLine(), "cannot read the token file " + chosen);
-      }
-      return SecretText.read(chosen);
+    if (chosen != null && !Files.isReadable(chosen)) {
+      throw usage("cannot read the token file " + chosen);
     }
-    String fromEnvironment = SecretText.clean(surroundings.environment().getOrDefault("PIKA_TOKEN", ""),
-        "PIKA_TOKEN");
-    if (!fromEnvironment.isEmpty()) {
-      return fromEnvironment;
-    }
-    return Files.isReadable(local.adminToken()) ? SecretText.read(local.adminToken()) : null;
+    return chosen == null ? null : SecretText.read(chosen);
+  }
+
+  private static @Nullable String environmentToken(Surroundings surroundings) throws IOException {
+    String found = SecretText.clean(surroundings.environment().getOrDefault("PIKA_TOKEN", ""), "PIKA_TOKEN");
+    return found.isEmpty() ? null : found;
   }
 }

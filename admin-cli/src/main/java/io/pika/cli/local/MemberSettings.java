@@ -71,7 +71,7 @@ final class MemberSettings {
       case Member.StorageNode(int number) ->
         Map.of("roles", "data,wal,storage", "service-port", ports.service(number), "raft-port",
             ports.raft(number));
-      case Member.Gateway() -> Map.of("roles", "gateway");
+      case Member.Gateway() -> Map.of("roles", "gateway", "http-port", ports.httpApi());
       case Member.Node _,Member.Compute _,Member.Standalone _ -> Map.of();
     };
   }

@@ -17,6 +17,7 @@ public record Ports(int base) {
   private static final int SERVICE = 9000;
   private static final int RAFT = 8000;
   private static final int ADMIN = -1000;
+  private static final int HTTP_API = 70;
   private static final int MANAGER_REST = 80;
   private static final int MANAGER_RPC = 81;
 
@@ -73,6 +74,10 @@ public record Ports(int base) {
     return managerRpc() + 2 * (manager.number() - 1);
   }
 
+  public int httpApi() {
+    return base + HTTP_API;
+  }
+
   public int managerRest() {
     return base + MANAGER_REST;
   }
@@ -101,6 +106,9 @@ public record Ports(int base) {
         ports.put("other nodes", peer(node.number()));
         ports.put("health", admin(node.number()));
       }
+    }
+    if (member instanceof Member.Gateway || member instanceof Member.Standalone) {
+      ports.put("the HTTP API", httpApi());
     }
     if (member instanceof Member.StorageNode(int number)) {
       ports.put("WAL and storage", service(number));

@@ -4,7 +4,6 @@ import io.pika.cli.redis.RedisReply;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.InlineCommand;
 import io.pika.proxy.protocol.ProtocolException;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -63,10 +62,11 @@ public final class Shell {
    *
    * @return how many were refused
    */
-  public long run(InputStream lines) throws IOException {
+  public long run(InputStream file) throws IOException {
+    CommandLines lines = new CommandLines(file);
     long refused = 0;
     long number = 1;
-    for (byte[] line = line(lines); line.length > 0; line = line(lines)) {
+    for (byte[] line = lines.next(); line != null; line = lines.next()) {
       try {
         List<byte[]> words = InlineCommand.split(line);
         if (!words.isEmpty() && !run(words)) {
@@ -80,18 +80,6 @@ public final class Shell {
       }
     }
     return refused;
-  }
-
-  /** With its end; empty at the end of the file. Bytes, because a value need not be text. */
-  private static byte[] line(InputStream lines) throws IOException {
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    for (int each = lines.read(); each >= 0; each = lines.read()) {
-      line.write(each);
-      if (each == '\n') {
-        break;
-      }
-    }
-    return line.toByteArray();
   }
 
   private void write(RedisReply reply) throws IOException {

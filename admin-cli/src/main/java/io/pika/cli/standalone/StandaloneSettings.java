@@ -27,7 +27,7 @@ public final class StandaloneSettings {
   public static final Setting<Path> DIR = Setting.path("dir", "data/standalone",
       "Directory for all data. ./pika up --serverless --dir grows it into a cluster.");
   public static final Setting<Integer> PORT = Setting.integer("port", Ports.DEFAULT_BASE,
-      "Port for Redis clients. The console listens 80 above it, and health checks and metrics 1,000 below it.")
+      "Port for Redis clients. The HTTP API listens 70 above it, the console 80 above it, and health checks and metrics 1,000 below it.")
       .between(Integer.toString(Ports.LEAST), Integer.toString(Ports.MOST));
   public static final Setting<String> OBJECT_STORE = Setting.string("object-store", "",
       "A directory or s3://bucket/prefix. Remembered, and cannot be changed. Default: objects in dir.");
@@ -39,7 +39,7 @@ public final class StandaloneSettings {
           + "|default-compute|(max-)?pool-size|max-compute-nodes|wal-mode|wal-allow-same-machine|promote-.*|demote-after|revision|repl-.*|fsync|acks-timeout");
   /** Only the node that has the clients gets these. */
   private static final Pattern OF_GATEWAY = Pattern
-      .compile("bind|tls-.*|advertise-host|announce-.*|region-.*");
+      .compile("bind|tls-.*|https?-port|advertise-host|announce-.*|region-.*");
 
   public static final SettingsSpec SPEC = new SettingsSpec("pika-standalone", rows(), Map.of());
 
@@ -112,7 +112,7 @@ public final class StandaloneSettings {
             ports.service(1),
             "raft-port", ports.raft(1), "manager", managerAddress(), "cluster-secret-file", dir.secret()));
     fixed.putAll(Map.of("object-store", store.location(dir), "s3-endpoint", store.s3Endpoint()));
-    return load(NodeSettings.SPEC, Map.of(), _ -> true, fixed);
+    return load(NodeSettings.SPEC, Map.of("http-port", ports.httpApi()), _ -> true, fixed);
   }
 
   /** Its peer port is always the same, by which the manager knows at once that its predecessor has ended. */

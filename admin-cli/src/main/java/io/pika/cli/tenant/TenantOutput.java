@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** The columns of tenants, their limits and their keys. */
 public final class TenantOutput {
@@ -44,7 +45,8 @@ public final class TenantOutput {
       List.of(limit("monthly units", "monthlyRequestUnits", Long::toString), SPEND,
           Column.computed("allow list",
               row -> row.path("allowList").isEmpty() ? "any address" : Cells.text(row.path("allowList"))),
-          Column.of("databases", "databases")))
+          Column.of("databases", "databases"), Column.of("http url", "httpUrl"),
+          Column.computed("may choose", TenantOutput::selfService)))
       .flatMap(List::stream).toList();
 
   public static final List<Column> KEYS = List.of(Column.of("key", "id"), Column.of("created", "createdAt"),
@@ -75,6 +77,19 @@ public final class TenantOutput {
       fields.addAll(TABLE_LIMITS);
     }
     return fields;
+  }
+
+  private static String selfService(JsonNode tenant) {
+    JsonNode most = tenant.path("selfService");
+    List<String> parts = new ArrayList<>();
+    if (most.path("spendLimitCents").asLong(0) > 0) {
+      parts
+          .add("spend limit " + BigDecimal.valueOf(most.path("spendLimitCents").asLong(), 2).toPlainString());
+    }
+    Stream.of("units", "readers", "writers")
+        .filter(size -> most.path(size).asDouble(0) > (size.equals("writers") ? 1 : 0))
+        .forEach(size -> parts.add(size + " " + most.path(size).asString()));
+    return parts.isEmpty() ? "nothing" : "up to " + String.join(", ", parts);
   }
 
   private static Column limit(String title, String field, LongFunction<String> format) {

@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,9 +43,7 @@ public final class NodeCommands implements Runnable {
 
   private static final List<Column> SLOW = List.of(Column.of("at", "at"),
       Column.number("microseconds", "micros"),
-      Column.of("table", "table"), Column.of("client", "client"), Column.computed("command",
-          entry -> (entry.path("command").asString("") + " " + entry.path("arguments").valueStream()
-              .map(JsonNode::asString).collect(Collectors.joining(" "))).strip()));
+      Column.of("table", "table"), Column.of("client", "client"), KeyLists.COMMAND);
 
   private final Surroundings surroundings;
 

@@ -7,20 +7,12 @@ import io.pika.cli.command.OutputOptions;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
-import java.math.BigDecimal;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "scale", mixinStandardHelpOptions = true, description = {
@@ -47,24 +39,7 @@ public final class ScaleCommand implements Callable<Integer> {
   @Mixin ManagerOptions manager = new ManagerOptions();
   @Mixin OutputOptions output = new OutputOptions();
   @Parameters(paramLabel = "NAME", description = "Name of the table, such as shop or acme/shop.") String table = "";
-  @Option(names = "--units", paramLabel = "RANGE", converter = Parser.class, description = "Capacity units per node, in steps of 0.5. 0: unlimited.") private @Nullable Range units;
-  @Option(names = "--readers", paramLabel = "RANGE", converter = Parser.class, description = "Nodes that serve reads.") private @Nullable Range readers;
-  @Option(names = "--writers", paramLabel = "RANGE", converter = Parser.class, description = "Nodes that share the table's slots.") private @Nullable Range writers;
-
-  record Range(BigDecimal min, BigDecimal max) {}
-
-  static final class Parser implements ITypeConverter<Range> {
-    private static final String NUMBER = "\\d{1,6}(\\.\\d{1,6})?";
-
-    @Override
-    public Range convert(String text) {
-      if (!text.matches(NUMBER + "(-" + NUMBER + ")?")) {
-        throw new TypeConversionException("'" + text + "' is not a number or a range such as 1-4");
-      }
-      String[] ends = text.split("-", -1);
-      return new Range(new BigDecimal(ends[0]), new BigDecimal(ends[ends.length - 1]));
-    }
-  }
+  @Mixin ScaleOptions size = new ScaleOptions();
 
   public ScaleCommand(Surroundings surroundings) {
     this.surroundings = surroundings;
@@ -74,19 +49,9 @@ public final class ScaleCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     ManagerApi api = manager.api(surroundings);
     String path = "/tables/" + ManagerApi.part(table) + "/scaling";
-    Map<String, BigDecimal> min = bounds(Range::min);
-    output.screen(surroundings).card(
-        min.isEmpty() ? api.get(path) : api.order("PUT", path, Map.of("min", min, "max", bounds(Range::max))),
-        FIELDS);
+    Map<String, ?> body = size.body();
+    output.screen(surroundings).card(body.isEmpty() ? api.get(path) : api.order("PUT", path, body), FIELDS);
     return ExitCode.OK;
-  }
-
-  private Map<String, BigDecimal> bounds(Function<Range, BigDecimal> end) {
-    Map<String, BigDecimal> bounds = new LinkedHashMap<>();
-    Optional.ofNullable(units).ifPresent(range -> bounds.put("units", end.apply(range)));
-    Optional.ofNullable(readers).ifPresent(range -> bounds.put("readers", end.apply(range)));
-    Optional.ofNullable(writers).ifPresent(range -> bounds.put("writers", end.apply(range)));
-    return bounds;
   }
 
   private static String size(JsonNode row, String field) {

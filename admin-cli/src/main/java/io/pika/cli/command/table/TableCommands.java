@@ -1,6 +1,5 @@
 package io.pika.cli.command.table;
 
-import io.pika.cli.api.ApiException;
 import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.command.ExitCode;
@@ -16,7 +15,6 @@ import io.pika.cli.command.placement.MoveOptions;
 import io.pika.cli.serverless.HistoryOutput;
 import io.pika.cli.serverless.ServerlessOutput;
 import io.pika.cli.serverless.ServerlessTable;
-import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Screen;
@@ -41,7 +39,6 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 @Command(name = "table", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
     "Create and manage tables.",
@@ -52,18 +49,16 @@ public final class TableCommands implements Runnable {
       Column.of("state", "state"), Column.of("blocked", "blocked"), Column.of("password", "password"),
       Column.computed("nodes", TableBody.class, TableCommands::leaders), Column.of("created", "createdAt"),
       Column.computed("serverless", TableBody.class, TableBody::serverlessState));
-  private static final String NAME_HELP = "Name of the table, such as shop or acme/shop.";
-  private static final String CROSS_SLOT_HELP = "Policy for commands with keys in different slots: atomic, like a single Redis; refuse, like Redis Cluster;"
+  static final String NAME_HELP = "Name of the table, such as shop or acme/shop.";
+  static final String CROSS_SLOT_HELP = "Policy for commands with keys in different slots: atomic, like a single Redis; refuse, like Redis Cluster;"
       + " or serve, slot by slot and not atomically. New tables are atomic (refuse until an upgrade is finalized).";
 
   private static final String ACKS_HELP = "Followers that must acknowledge a write before the reply: a number, or majority (of all replicas,"
       + " counting the leader). Default: 0.";
 
-  private static final String SET_ACKS_HELP = "Followers that must acknowledge a write before the reply: a number, or majority. Default: unchanged.";
-
-  private static final String SUSPEND_AFTER_HELP = "Idle time before a serverless table is suspended: a duration"
+  static final String SUSPEND_AFTER_HELP = "Idle time before a serverless table is suspended: a duration"
       + " such as 30s, 5m or 2h, or never.";
-  private static final String RETENTION_HELP = "How far back a serverless table can be branched: a duration such as 90m or 7d, or 0.";
+  static final String RETENTION_HELP = "How far back a serverless table can be branched: a duration such as 90m or 7d, or 0.";
   private static final String TIMEOUT_HELP = "Maximum time to wait. Default: ${DEFAULT-VALUE}.";
 
   /** As the API writes them. */
@@ -316,6 +311,13 @@ public final class TableCommands implements Runnable {
         path(name) + "/big-keys" + limit.query());
   }
 
+  @Command(name = "slow-log", mixinStandardHelpOptions = true, description = "Show a table's recent slow commands, newest first.")
+  int slowLog(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin LimitOption limit,
+      @Parameters(paramLabel = "NAME", description = NAME_HELP) String name) throws Exception {
+    return KeyLists.slow(manager.api(surroundings), output.screen(surroundings),
+        path(name) + "/slow-log" + limit.query());
+  }
+
   @Command(name = "rename", mixinStandardHelpOptions = true, description = "Rename a table. Existing connections stay open.")
   int rename(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
@@ -330,7 +332,7 @@ public final class TableCommands implements Runnable {
 
   @Command(name = "password", mixinStandardHelpOptions = true, description = "Set or remove a table's password. Prompts for it by default.", footer = {
       "",
-      "Existing connections stay open. New connections need the new password."})
+      "Connections that logged in with the old password get NOAUTH, and must log in with the new one."})
   int password(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Mixin PasswordOptions password,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
@@ -350,80 +352,7 @@ public final class TableCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "set", mixinStandardHelpOptions = true, description = "Change a table's replicas, acks and eviction policy, or a serverless table's idle time, retention, TTL and compute class, while it is in use.", footer = {
-      "", "Examples:", "  ./pika table set shop --replicas 3 --acks majority",
-      "  ./pika table set shop --acks 1", "  ./pika table set app --suspend-after never",
-      "  ./pika table set acme/db1 --eviction allkeys-lru", "",
-      "A new replica acknowledges writes after its full sync. Surplus replicas are removed once they are no"
-          + " longer needed. Follow the progress with slot list or job list."})
-  int set(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
-      @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
-      @Option(names = "--replicas", paramLabel = "N", description = "Replicas per slot, including the leader, each on a different node. Default: unchanged.") Integer replicas,
-      @Option(names = "--acks", paramLabel = "N", description = SET_ACKS_HELP) String acks,
-      @Option(names = "--suspend-after", paramLabel = "DURATION", description = SUSPEND_AFTER_HELP) String suspendAfter,
-      @Option(names = "--retention", paramLabel = "DURATION", description = RETENTION_HELP) String retention,
-      @Option(names = "--compute", paramLabel = "shared|dedicated|auto", description = "Compute class of a table of the default tenant. Other tables have their tenant's.") String compute,
-      @Option(names = "--eviction", paramLabel = "POLICY", description = "What to do at the storage quota: noeviction, allkeys-lru, allkeys-lfu, allkeys-random, volatile-lru, volatile-lfu, volatile-random or volatile-ttl.") String eviction,
-      @Option(names = "--ttl", paramLabel = "DURATION", description = "Drop a branch after this time from now, or never.") String ttl,
-      @Option(names = "--dry-run", description = "Show which nodes would gain or lose replicas, without changing them.") boolean dryRun)
-      throws Exception {
-    Map<String, Object> body = new LinkedHashMap<>();
-    if (replicas != null) {
-      body.put("replicas", replicas);
-    }
-    if (acks != null) {
-      body.put("acks", acks);
-    }
-    Map<String, String> settings = new LinkedHashMap<>();
-    Optional.ofNullable(compute).ifPresent(given -> settings.put("compute", given));
-    Optional.ofNullable(suspendAfter).ifPresent(given -> settings.put("suspend-after", given));
-    Optional.ofNullable(retention).ifPresent(given -> settings.put("retention", given));
-    Optional.ofNullable(eviction).ifPresent(given -> settings.put("eviction", given));
-    Optional.ofNullable(ttl).ifPresent(given -> settings.put("ttl", given));
-    if (!settings.isEmpty()) {
-      if (dryRun || !body.isEmpty()) {
-        throw new ParameterException(spec.subcommands().get("set"),
-            "--eviction, --ttl, --compute, --suspend-after and --retention cannot be combined with --replicas, --acks or --dry-run");
-      }
-      return setServerless(manager.api(surroundings), output.screen(surroundings), name, settings);
-    }
-    if (body.isEmpty()) {
-      throw new ParameterException(spec.commandLine(),
-          "nothing to set: give --replicas or --acks, or --suspend-after, --retention, --compute, --eviction or --ttl");
-    }
-    ManagerApi api = manager.api(surroundings);
-    if (dryRun) {
-      return showPlan(output.screen(surroundings),
-          api.order("PUT", path(name) + "/replication?dry-run=true", body));
-    }
-    wait.finish(api, output.screen(surroundings), api.order("PUT", path(name) + "/replication", body),
-        "table " + name + " has"
-            + (replicas == null ? "" : " " + Cells.count(replicas, "replicas"))
-            + (acks == null ? "" : (replicas == null ? "" : " and") + " acks " + acks));
-    return ExitCode.OK;
-  }
-
-  /** Retention goes last: shortening it discards history, so it should not be the half of a command that succeeds. */
-  /** Each setting has a route of its name. */
-  private static int setServerless(ManagerApi api, Screen screen, String name, Map<String, String> settings)
-      throws ApiException, InterruptedException {
-    JsonNode table = JsonMapper.shared().missingNode();
-    List<String> changes = new ArrayList<>();
-    for (Map.Entry<String, String> setting : settings.entrySet()) {
-      String route = setting.getKey();
-      table = api.order("PUT", path(name) + "/" + route,
-          Map.of(route.equals("suspend-after") ? "suspendAfter" : route, setting.getValue()));
-      changes.add(route + " " + switch (route) {
-        case "suspend-after" -> ServerlessTable.serverless(table).suspendAfter();
-        case "retention" -> ServerlessTable.serverless(table).retention();
-        default -> setting.getValue();
-      });
-    }
-    screen.done(table, "table " + name + " has " + String.join(" and ", changes));
-    return ExitCode.OK;
-  }
-
-  private static int showPlan(Screen screen, JsonNode plan) {
+  static int showPlan(Screen screen, JsonNode plan) {
     screen.list(plan, MoveOptions.NODES, plan.path("nodes"));
     plan.path("notes").forEach(note -> screen.hint(note.asString()));
     return ExitCode.OK;

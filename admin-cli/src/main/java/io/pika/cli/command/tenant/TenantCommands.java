@@ -10,10 +10,13 @@ import io.pika.cli.command.Surroundings;
 import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Progress;
 import io.pika.cli.show.Screen;
+import io.pika.cli.tenant.SelfServiceOptions;
 import io.pika.cli.tenant.TenantLimitOptions;
 import io.pika.cli.tenant.TenantOutput;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.LoginToken;
+import java.math.BigInteger;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "tenant", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
     "Create and manage tenants.",
@@ -39,6 +43,7 @@ public final class TenantCommands implements Runnable {
   private static final String COMPUTE_HELP = "Run on a process with other tenants, on its own process, or on its own while it is busy.";
   private static final String DATABASES_LABEL = "shared|separate";
   private static final String DATABASES_HELP = "Whether databases 0 to 15 are one server, with the same channels, scripts, functions, settings and users.";
+  private static final int ACCOUNT_PASSWORD_BITS = 128;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final Surroundings surroundings;
@@ -68,6 +73,7 @@ public final class TenantCommands implements Runnable {
           + " Default: that of the tenant default.") @Nullable String compute,
       @Option(names = "--databases", paramLabel = DATABASES_LABEL, description = DATABASES_HELP
           + " Default: shared.") @Nullable String databases,
+      @Option(names = "--account", paramLabel = "NAME", description = "Also create this admin account for the console, and print its generated password once.") @Nullable String account,
       @Parameters(paramLabel = "NAME", description = "Name of the tenant: lower-case letters, digits and hyphens.") String name)
       throws Exception {
     Screen screen = output.screen(surroundings);
@@ -82,17 +88,43 @@ public final class TenantCommands implements Runnable {
       body.put("generatePassword", true);
     }
     password.read(surroundings).ifPresent(given -> body.put("password", given));
-    JsonNode tenant = manager.api(surroundings).post("/tenants", body);
+    ManagerApi api = manager.api(surroundings);
+    JsonNode tenant = api.post("/tenants", body);
+    try {
+      if (account != null) {
+        createAccount(api, name + "/" + account, tenant.asObject());
+      }
+    } finally {
+      // The tenant exists, and its password cannot be shown later.
+      showCreated(screen, name, tenant, body.containsKey("password"));
+    }
+    return ExitCode.OK;
+  }
+
+  private static void createAccount(ManagerApi api, String account, ObjectNode tenant)
+      throws ApiException, InterruptedException {
+    String password = new BigInteger(ACCOUNT_PASSWORD_BITS, new SecureRandom()).toString(Character.MAX_RADIX);
+    api.order("PUT", "/accounts/" + ManagerApi.part(account), Map.of("role", "admin", "password", password));
+    tenant.put("account", account).put("accountPassword", password);
+  }
+
+  private static void showCreated(Screen screen, String name, JsonNode tenant, boolean hasOwnPassword) {
     screen.done(tenant, "tenant " + name + " is ready");
-    if (generate) {
+    if (tenant.has("warning")) {
+      screen.hint(tenant.path("warning").asString());
+    }
+    if (tenant.has("account") && screen.form() != OutputForm.JSON) {
+      screen.say("console account: " + tenant.path("account").asString() + ", with password "
+          + tenant.path("accountPassword").asString());
+    }
+    if (tenant.has("generatedPassword")) {
       showGenerated(screen, tenant);
-    } else if (!body.containsKey("password")) {
+    } else if (!hasOwnPassword) {
       screen.hint(
           "clients cannot log in as " + name + " until it has a password: ./pika tenant password " + name);
     } else if (screen.form() != OutputForm.JSON && tenant.has("url")) {
       screen.say(tenant.path("url").asString());
     }
-    return ExitCode.OK;
   }
 
   /** The last line of standard output is the URL, if the cluster has one. */
@@ -126,13 +158,14 @@ public final class TenantCommands implements Runnable {
 
   @Command(name = "set", mixinStandardHelpOptions = true, description = {
       "Change a tenant's limits, budget, compute class or allow list.",
-      "Omitted options stay unchanged, and 0 removes a limit. A tenant's own token can change only the allow list and --databases."}, footer = {
+      "Omitted options stay unchanged, and 0 removes a limit. A tenant's own token can change only the allow list, --databases, and --spend-limit up to --max-spend-limit."}, footer = {
           "", "Examples:",
           "  ./pika tenant set acme --rate 5000 --burst 20000",
           "  ./pika tenant set acme --monthly-units 50000000 --spend-limit 25",
           "  ./pika tenant set acme --compute dedicated",
           "  ./pika tenant set acme --allow 10.0.0.0/8,192.0.2.7"})
   int set(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin TenantLimitOptions limits,
+      @Mixin SelfServiceOptions selfService,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
       @Option(names = "--compute", paramLabel = COMPUTE_LABEL, description = COMPUTE_HELP
           + " For the tenant default: the class that new tenants and its new tables start with.") @Nullable String compute,
@@ -140,6 +173,7 @@ public final class TenantCommands implements Runnable {
       @Option(names = "--allow-any", description = "Remove the allow list.") boolean allowAny)
       throws Exception {
     Map<String, Object> body = limits.body();
+    selfService.addTo(body);
     if (compute != null) {
       body.put("compute", compute);
     }
