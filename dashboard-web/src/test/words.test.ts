@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { dataEn } from '../main/console/words/data-en';
+import { dataZh } from '../main/console/words/data-zh';
 import { elasticEn } from '../main/console/words/elastic-en';
 import { elasticZh } from '../main/console/words/elastic-zh';
 import { en } from '../main/console/words/en';
@@ -10,10 +12,11 @@ const SOURCES = import.meta.glob<string>(['../main/console/**/*.{ts,tsx}', '!**/
 const placeholders = (text: string) => [...new Set([...text.matchAll(/\{(\w+)/g)].map((match) => match[1]))].sort();
 
 it('no key is in two dictionaries', () => {
-  expect(Object.keys(elasticEn).filter((key) => key in en)).toEqual([]);
+  const keys = [en, elasticEn, dataEn].flatMap(Object.keys);
+  expect(keys.filter((key, index) => keys.indexOf(key) !== index)).toEqual([]);
 });
 
-describe.each<Record<'en' | 'zh', Record<string, string>>>([{ en, zh }, { en: elasticEn, zh: elasticZh }])('the dictionaries %#', ({ en, zh }) => {
+describe.each<Record<'en' | 'zh', Record<string, string>>>([{ en, zh }, { en: elasticEn, zh: elasticZh }, { en: dataEn, zh: dataZh }])('the dictionaries %#', ({ en, zh }) => {
   it('have the same keys, in order, and none twice', () => {
     expect(Object.keys(zh)).toEqual(Object.keys(en));
     expect(Object.keys(en)).toEqual([...Object.keys(en)].sort());

@@ -71,6 +71,8 @@ function Opening() {
 function Frame() {
   const [first = '', ...rest] = usePlace();
   const tenant = useOwnTenant();
+  // Until the first answer, empty lists would look like an empty cluster.
+  const isLoading = useStore(heardAtMs) === 0;
   const places = PLACES.filter((each) => !tenant || TENANT_PLACES.has(each.path));
   const ownPage = tenant !== undefined && first === 'tenants' && rest[0] === tenant;
   const place = places.find((each) => each.path === (ownPage ? '' : first));
@@ -93,7 +95,7 @@ function Frame() {
       </nav>
       <div class="stage">
         <LineState />
-        <Fence key={`${first}/${rest.join('/')}`}>{pageOf(place && first, rest, tenant)}</Fence>
+        {!isLoading && <Fence key={`${first}/${rest.join('/')}`}>{pageOf(place && first, rest, tenant)}</Fence>}
       </div>
     </>
   );
@@ -149,6 +151,7 @@ function LineState() {
   if (state === 'elsewhere') {
     return <div class="line-state" role="alert"><Icon name="info" />{t('line.elsewhere')}<Button onClick={() => location.reload()}>{t('line.goThere')}</Button></div>;
   }
+  if (heard === 0) return <div class="opening" role="status"><Quiet>{t('line.loading')}</Quiet></div>;
   if (state !== 'lost') return null;
   return <div class="line-state" role="alert"><Icon name="warning" />{t('line.lost', { time: say.duration((now - heard) / 1000) })}</div>;
 }

@@ -1,10 +1,11 @@
 /** Every route that the console uses, and the only place that knows their paths. */
+import type { AccessToken, Commands, Endpoint, Result } from './data';
 import type { Bounds, ComputeClass, RaftGroup, ReadConsistency, Regions, Rollout, RolloutScope, Scaling, Standby } from './elastic';
 import type { KeyRange } from './ranges';
 import { path, request, type Query } from './request';
 import type { Backup, BackupPolicy, BackupStatus, Branch, InPlaceRestore, Kept, NewBranch, Recovery, Restore, Timeline } from './restore';
 import type { ServerlessStatus, Upgrade, WalRecovery } from './serverless';
-import type { Databases, Encryption, EvictionPolicy, Keyring, Limits, MonthUsage, NewTenant, Tenant, Usage, UsageQuery } from './tenants';
+import type { Databases, Encryption, EvictionPolicy, Keyring, Limits, MonthUsage, NewTenant, SelfService, Tenant, Usage, UsageQuery } from './tenants';
 import type {
   Account, Activation, Alert, AuditEntry, BigKey, Cluster, Failover, History, HotKey, Job, JobStatus, MoveOrder, NewTable, Node, Occurrence, Placement, Plan, Role, Seen, Session,
   SlotRange, SlowCommand, Table, Token, User,
@@ -23,6 +24,7 @@ export const session = {
   current: () => get<Session>('/session'),
   begin: (credentials: Credentials) => post<Session>('/session', credentials),
   end: () => remove('/session'),
+  providers: () => get<{ oidc: boolean }>('/session/providers'),
   changePassword: (password: string, newPassword: string) => put('/session/password', { password, newPassword }),
 };
 
@@ -75,7 +77,8 @@ export const tables = {
     put<User>(`/tables${path(table)}/users${path(user)}`, rights, seen),
   deleteUser: (table: string, user: string, seen?: Seen) => remove(`/tables${path(table)}/users${path(user)}`, seen),
   hotKeys: (table: string) => get<{ keys: HotKey[] }>(`/tables${path(table)}/hot-keys`).then((answer) => answer.keys),
-  bigKeys: (table: string) => get<{ keys: BigKey[]; silentNodes: number[] }>(`/tables${path(table)}/big-keys`),
+  bigKeys: (table: string) => get<{ keys: BigKey[]; silentNodes?: number[]; complete?: boolean }>(`/tables${path(table)}/big-keys`),
+  slowLog: (table: string) => get<{ entries: Omit<SlowCommand, 'id'>[] }>(`/tables${path(table)}/slow-log`).then((answer) => answer.entries),
 };
 
 export const serverless = {
@@ -144,11 +147,18 @@ export const recovery = {
   start: (choice: { tables?: string[]; as?: string }) => post<Recovery>('/recovery', choice),
 };
 
+export const data = {
+  query: (table: string, commands: Commands) => post<{ results: Result[] }>(`/tables${path(table)}/query`, commands),
+  run: (table: string, commands: Commands) => post<{ results: Result[] }>(`/tables${path(table)}/commands`, commands),
+  connection: (table: string) => get<Endpoint>(`/tables${path(table)}/connection`),
+  createToken: (table: string, name: string, readOnly: boolean) => post<AccessToken>(`/tables${path(table)}/access-tokens`, { name, readOnly }),
+};
+
 export const tenants = {
   page: (query: { after?: string; prefix?: string; limit?: number }) => get<{ tenants: Tenant[]; next?: string }>('/tenants', query),
   one: (tenant: string) => get<Tenant>(`/tenants${path(tenant)}`),
   create: (tenant: NewTenant) => post<Tenant>('/tenants', tenant),
-  change: (tenant: string, changes: { limits?: Limits; allowList?: string[]; compute?: ComputeClass; databases?: Databases }, seen?: Seen) =>
+  change: (tenant: string, changes: { limits?: Limits; allowList?: string[]; compute?: ComputeClass; databases?: Databases; selfService?: Partial<SelfService> }, seen?: Seen) =>
     put<Tenant>(`/tenants${path(tenant)}`, changes, seen),
   setPassword: (tenant: string, password: string) => put<Tenant>(`/tenants${path(tenant)}/password`, { password }),
   generatePassword: (tenant: string) => put<Tenant>(`/tenants${path(tenant)}/password`, { generatePassword: true }),

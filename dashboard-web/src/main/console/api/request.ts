@@ -71,11 +71,17 @@ export async function request<T>(method: string, route: string, options: Options
   }
   if (response.type === 'opaqueredirect') throw new ApiError(307, 'not_leading', 'another manager is the leader');
   const isCsv = response.headers.get('Content-Type')?.startsWith('text/csv');
-  const body = await (isCsv ? response.blob() : response.json()).catch(() => null);
+  const body = await (isCsv ? response.blob() : /\/(query|commands)$/.test(route) ? response.text().then(parseExactly) : response.json()).catch(() => null);
   if (response.ok && body !== null) return body as T;
   if (response.ok) throw new ApiError(0, 'no_answer', 'the response was incomplete');
   if (response.status === 401 && route !== '/session') whenLoggedOut();
   throw new ApiError(response.status, body?.code ?? 'refused', body?.message ?? response.statusText, body?.hint);
+}
+
+/** Redis has integers of 64 bits. */
+function parseExactly(json: string) {
+  return JSON.parse(json, (_, value: unknown, token?: { source?: string }) =>
+    (typeof value === 'number' && !Number.isSafeInteger(value) && token?.source ? BigInt(token.source) : value));
 }
 
 function text(query: Query = {}): string {

@@ -18,6 +18,13 @@ export interface NewTenant {
   databases?: Databases;
 }
 
+export interface SelfService {
+  spendLimitCents: number;
+  units: number;
+  readers: number;
+  writers: number;
+}
+
 export interface Tenant {
   id: number;
   etag: string;
@@ -29,6 +36,7 @@ export interface Tenant {
   generatedToken?: string;
   databases?: Databases;
   limits: Limits;
+  selfService?: SelfService;
   allowList: string[];
   compute?: ComputeClass;
   promotion?: Promotion;

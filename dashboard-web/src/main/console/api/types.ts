@@ -17,6 +17,7 @@ export interface Session {
   /** Absent for a cluster-wide session. */
   tenant?: string;
   csrf?: string;
+  currency?: string;
   expiresAt?: string;
 }
 
@@ -101,6 +102,8 @@ export interface Table {
   operationsPerSecond?: number;
   keys?: number;
   bytes?: number;
+  /** Of a tenant's table: what counts towards its storage. */
+  storedBytes?: number;
   serverless?: ServerlessTable;
   lineage?: Lineage;
   tenant?: string;

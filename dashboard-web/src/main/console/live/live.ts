@@ -40,6 +40,7 @@ export function end(): void {
   stop();
   stop = () => {};
   picture.set(NOTHING_YET);
+  heardAtMs.set(0);
   line.set('connecting');
 }
 

@@ -1,9 +1,10 @@
 import { useState } from 'preact/hooks';
 import { session } from '../api/manager';
+import { useAsked } from '../live/asked';
 import { useOrder } from '../ui/orders';
 import { Button, Switch, Text, Trouble } from '../ui/parts';
 import { welcome } from '../ui/who';
-import { language, speak, t } from '../words/words';
+import { language, speak, t, tOr } from '../words/words';
 
 type Way = 'account' | 'token';
 
@@ -12,11 +13,15 @@ export function LoginPage() {
   const [account, setAccount] = useState('');
   const [secret, setSecret] = useState('');
   const [login, state] = useOrder(() => session.begin(way === 'account' ? { account, password: secret } : { token: secret.trim() }), welcome);
+  const providers = useAsked(session.providers, []).value;
+  const failure = tOr(`signOn.${new URLSearchParams(location.search).get('sso')}`, '');
   return (
     <main class="login">
       <form onSubmit={(event) => { event.preventDefault(); void login(); }}>
         <img src="/icon.svg" alt="" width="44" height="44" />
         <h1>{t('login.title')}</h1>
+        {failure && <p class="notice error" role="alert">{failure}</p>}
+        {providers?.oidc && <a class="button plain" href="/api/v1/session/oidc">{t('signOn.go')}</a>}
         <Switch label={t('login.way')} value={way} onChange={(chosen) => { setWay(chosen); setSecret(''); }}
           choices={[{ value: 'account', text: t('login.account') }, { value: 'token', text: t('login.token') }]} />
         {way === 'account' && <Text label={t('login.account')} value={account} onInput={setAccount} name="account" autocomplete="username" required autofocus />}

@@ -1,7 +1,7 @@
 /** A serverless table's capacity against its load, its compute nodes, its scaling limits and its read consistency. */
 import { useState } from 'preact/hooks';
 import type { Bounds, Dimension, ReadConsistency, Scaling } from '../api/elastic';
-import { serverless as api } from '../api/manager';
+import { serverless as api, tenants } from '../api/manager';
 import type { ServerlessTable } from '../api/serverless';
 import type { Table } from '../api/types';
 import { DIMENSIONS, editedBounds, parseRange, rangeText } from '../derive/elastic';
@@ -13,6 +13,7 @@ import { Histories } from '../ui/history';
 import { note, useOrder } from '../ui/orders';
 import { Answer, Button, Card, may, Switch, Text, Trouble } from '../ui/parts';
 import { ClusterWide } from '../ui/scope';
+import { mayResize } from '../ui/self-service';
 import { who } from '../ui/who';
 import { say, t } from '../words/words';
 
@@ -22,7 +23,9 @@ const LEVELS: ReadConsistency[] = ['strong', 'session', 'eventual'];
 export function TableScaling({ table, serverless }: { table: Table; serverless: ServerlessTable }) {
   const asked = useAsked(() => api.scaling(table.name), [table.name], REFRESH_MS);
   const session = useStore(who);
-  const editable = session && !session.tenant && may(session.role, 'operator');
+  const tenant = session?.tenant;
+  const allowed = useAsked(async () => tenant === undefined || mayResize((await tenants.one(tenant)).selfService), [tenant]).value;
+  const editable = session && allowed && may(session.role, 'operator');
   return (
     <>
       {asked.value && serverless.state === 'active' && <DesiredSize scaling={asked.value} />}

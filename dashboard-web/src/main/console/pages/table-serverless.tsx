@@ -1,5 +1,5 @@
 /** The overview of a serverless table. It reads from the manager only, so opening it does not wake the table. */
-import { useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { serverless as api } from '../api/manager';
 import type { ServerlessTable } from '../api/serverless';
 import type { Activation, Table } from '../api/types';
@@ -10,6 +10,7 @@ import { picture } from '../live/live';
 import { useStore } from '../live/store';
 import { CrossSlotShare } from '../ui/cross-slot';
 import { isUnderWay, JobLine } from '../ui/job-line';
+import { Copyable } from '../ui/copyable';
 import { note, useOrder } from '../ui/orders';
 import { Button, Card, For, Trouble } from '../ui/parts';
 import { Link } from '../ui/route';
@@ -48,20 +49,9 @@ export function ServerlessOverview({ table, serverless }: Props) {
 }
 
 export function Connection({ url, hint }: { url: string; hint: string }) {
-  const code = useRef<HTMLElement>(null);
-  const copy = async () => {
-    try {
-      await navigator.clipboard.writeText(url);
-      note(t('connection.copied'));
-    } catch {
-      // Browsers have no clipboard API over plain HTTP, and may deny it.
-      if (code.current) getSelection()?.selectAllChildren(code.current);
-      note(t('connection.selected'));
-    }
-  };
   return (
     <Card title={t('connection')} class="stack">
-      <div class="connection"><code class="secret" ref={code}>{url}</code><Button icon="copy" onClick={() => void copy()}>{t('copy')}</Button></div>
+      <Copyable text={url} copied={t('connection.copied')} />
       <p class="hint">{hint}</p>
     </Card>
   );

@@ -18,7 +18,7 @@ export function OwnTableOverview({ table, tenant }: { table: Table; tenant: stri
         <div><dt>{t('operations')}</dt><dd>{say.short(table.operationsPerSecond)}</dd></div>
         <CrossSlotShare table={table} />
         <div><dt>{t('keyCount')}</dt><dd>{say.short(table.keys)}</dd></div>
-        <div><dt>{t('size')}</dt><dd>{say.bytes(table.bytes)}</dd></div>
+        <div><dt>{t('size')}</dt><dd>{say.bytes(table.storedBytes ?? table.bytes)}</dd></div>
       </dl>
       {table.password && table.serverless?.url
         ? <Connection url={table.serverless.url} hint={t('connection.hint')} />

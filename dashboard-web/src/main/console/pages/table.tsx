@@ -12,7 +12,7 @@ import { CrossSlotShare } from '../ui/cross-slot';
 import { GrafanaLink } from '../ui/grafana';
 import { Histories } from '../ui/history';
 import { isUnderWay, JobLine } from '../ui/job-line';
-import { BigKeys, HotKeysOf } from '../ui/key-lists';
+import { BigKeys, HotKeysOf, SlowLogOf } from '../ui/key-lists';
 import { LineageNote } from '../ui/lineage';
 import { Answer, Button, Card, For, may, Page, Select, Text } from '../ui/parts';
 import { Planned } from '../ui/plan';
@@ -25,6 +25,9 @@ import { who } from '../ui/who';
 import { say, t, type Key } from '../words/words';
 import { TableBackups } from './table-backups';
 import { TableBranches } from './table-branches';
+import { TableCommandLine } from './table-command-line';
+import { TableConnect } from './table-connect';
+import { TableData } from './table-data';
 import { TableRanges } from './table-ranges';
 import { TableRestore } from './table-restore';
 import { TableScaling } from './table-scaling';
@@ -35,7 +38,8 @@ import { TableUsers } from './table-users';
 import { acksText, TableBadge } from './tables';
 
 const VIEWS: { view: string; title: Key }[] = [
-  { view: 'slots', title: 'slots' }, { view: 'load', title: 'load' }, { view: 'scaling', title: 'scaling' },
+  { view: 'slots', title: 'slots' }, { view: 'data', title: 'data.title' }, { view: 'cli', title: 'cli.title' }, { view: 'connect', title: 'connect.title' },
+  { view: 'load', title: 'load' }, { view: 'scaling', title: 'scaling' },
   { view: 'restore', title: 'restore' }, { view: 'branches', title: 'branches' }, { view: 'backups', title: 'backups' },
   { view: 'usage', title: 'usage' }, { view: 'users', title: 'users' }, { view: 'settings', title: 'settings' },
 ];
@@ -48,13 +52,14 @@ export function TablePage({ name, view }: { name: string; view: string }) {
   // After a swap, one of the two may still describe the name's previous table. Only the lineage can be absent from the other.
   const table = asked.value && { ...asked.value, ...known, lineage: (known ?? asked.value).lineage };
   const own = useOwnTenant();
+  const seesData = may(useStore(who)?.role ?? 'viewer', 'operator');
   const tenant = table && !own && tenantOf(table);
   return (
     <Page title={name} beside={table && <TableBadge table={table} />} actions={<GrafanaLink table={name} />}>
       {tenant && <p class="hint">{t('tenant')} <Link to={to.tenant(tenant)}>{tenant}</Link> · {t('database')} {table.database}</p>}
       {table?.lineage && <LineageNote table={table} lineage={table.lineage} />}
       <nav class="tabs" aria-label={t('table.views')}>
-        {VIEWS.filter((each) => !['restore', 'branches', 'scaling'].includes(each.view) || table?.serverless).map((each) => <Link key={each.view} to={to.table(name, each.view)} aria-current={each.view === view ? 'page' : undefined}>{t((own || table?.serverless) && each.view === 'slots' ? 'overview' : each.title)}</Link>)}
+        {VIEWS.filter((each) => !['restore', 'branches', 'scaling'].includes(each.view) || table?.serverless).filter((each) => seesData || !['data', 'cli'].includes(each.view)).map((each) => <Link key={each.view} to={to.table(name, each.view)} aria-current={each.view === view ? 'page' : undefined}>{t((own || table?.serverless) && each.view === 'slots' ? 'overview' : each.title)}</Link>)}
       </nav>
       {!table ? <Answer asked={asked}>{() => null}</Answer> : viewOf(table, view, own)}
     </Page>
@@ -64,7 +69,11 @@ export function TablePage({ name, view }: { name: string; view: string }) {
 function viewOf(table: Table, view: string, own?: string) {
   if (view === 'scaling' && table.serverless) return <TableScaling table={table} serverless={table.serverless} />;
   switch (view) {
-    case 'load': return <><Histories about={{ table: table.name }} kinds={['operations', 'latency']} /><ClusterWide><Card title={t('hotKeys')}><HotKeysOf table={table.name} /></Card><Card title={t('bigKeys')}><BigKeys table={table.name} /></Card></ClusterWide></>;
+    case 'load': return <><Histories about={{ table: table.name }} kinds={['operations', 'latency']} /><ClusterWide><Card title={t('hotKeys')}><HotKeysOf table={table.name} /></Card></ClusterWide>
+      <For role="operator"><Card title={t('slowLog')}><SlowLogOf table={table.name} /></Card></For><Card title={t('bigKeys')}><BigKeys table={table.name} /></Card></>;
+    case 'data': return <For role="operator"><TableData table={table} /></For>;
+    case 'cli': return <For role="operator"><TableCommandLine table={table.name} /></For>;
+    case 'connect': return <TableConnect table={table.name} />;
     case 'restore': return <TableRestore table={table} />;
     case 'branches': return <TableBranches table={table} />;
     case 'backups': return <TableBackups table={table} />;

@@ -37,10 +37,10 @@ export function TableRows({ tables }: { tables: Table[] }) {
       { title: t('type'), width: '6rem', wide: true, by: (table) => (table.serverless ? 1 : 0), cell: (table) => (table.serverless ? t('serverless') : t('table.classic')) },
       { title: t('slots'), width: '5rem', right: true, by: (table) => table.slots, cell: (table) => say.whole(table.slots) },
       { title: t('replicas'), width: '6rem', right: true, wide: true, by: (table) => table.replicas, cell: (table) => (table.serverless ? '–' : table.replicas) },
-      { title: t('acks'), width: '7rem', wide: true, cell: (table) => (table.serverless ? t('wal.quorum') : acksText(table.acks)) },
+      { title: t('acks'), width: '7rem', wide: true, cell: (table) => (table.serverless ? t('table.durable') : acksText(table.acks)) },
       { title: t('operations'), width: '8rem', right: true, by: (table) => table.operationsPerSecond ?? 0, cell: (table) => say.short(table.operationsPerSecond) },
       { title: t('keyCount'), width: '6rem', right: true, wide: true, by: (table) => table.keys ?? 0, cell: (table) => say.short(table.keys) },
-      { title: t('size'), width: '6rem', right: true, wide: true, by: (table) => table.bytes ?? 0, cell: (table) => say.bytes(table.bytes) },
+      { title: t('size'), width: '6rem', right: true, wide: true, by: (table) => table.storedBytes ?? table.bytes ?? 0, cell: (table) => say.bytes(table.storedBytes ?? table.bytes) },
     ]} />
   );
 }

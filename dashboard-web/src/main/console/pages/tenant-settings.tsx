@@ -10,8 +10,10 @@ import { LimitsCard, TABLE_LIMITS } from '../ui/limits';
 import { note, useOrder } from '../ui/orders';
 import { Button, Card, Field, For, Text, Trouble } from '../ui/parts';
 import { go } from '../ui/route';
-import { ClusterWide } from '../ui/scope';
+import { ClusterWide, useOwnTenant } from '../ui/scope';
 import { NewSecret } from '../ui/secret';
+import { SelfServiceCard } from '../ui/self-service';
+import { money } from '../ui/usage';
 import { t } from '../words/words';
 
 interface Props {
@@ -22,10 +24,13 @@ interface Props {
 export function TenantSettings({ tenant, onChanged }: Props) {
   // The form sends only the edited limits, so it overwrites no change to the others and needs no etag.
   const save = (limits: Limits) => api.change(tenant.name, { limits }).finally(onChanged);
+  const own = useOwnTenant();
+  const maxCents = tenant.selfService?.spendLimitCents ?? 0;
   return (
     <div class="settings">
       <LimitsCard title={t('limits')} hint={t('limits.tenantHint')} names={[...TABLE_LIMITS, 'tables']} limits={tenant.limits} save={save} />
-      <LimitsCard title={t('budget')} hint={t('budget.hint')} names={['monthlyRequestUnits', 'spendLimitCents']} limits={tenant.limits} save={save} />
+      <LimitsCard title={t('budget')} hint={`${t('budget.hint')} ${own && maxCents > 0 ? t('selfService.own', { amount: money(maxCents / 100) }) : ''}`.trim()}
+        names={['monthlyRequestUnits', 'spendLimitCents']} ownNames={maxCents > 0 ? ['spendLimitCents'] : []} limits={tenant.limits} save={save} />
       {tenant.compute && <ComputeClassCard value={tenant.compute} promotion={tenant.promotion} save={(compute) => api.change(tenant.name, { compute }).finally(onChanged)} />}
       {tenant.databases && <DatabasesCard tenant={tenant} mode={tenant.databases} onChanged={onChanged} />}
       <For role="operator">
@@ -33,6 +38,7 @@ export function TenantSettings({ tenant, onChanged }: Props) {
         <AllowList key={tenant.allowList.join()} tenant={tenant} onChanged={onChanged} />
       </For>
       <ClusterWide>
+        {tenant.selfService && <For role="operator"><SelfServiceCard tenant={tenant.name} bounds={tenant.selfService} onChanged={onChanged} /></For>}
         <KeyringCard tenant={tenant.name} />
         <For role="admin"><Delete tenant={tenant} /></For>
       </ClusterWide>

@@ -1,11 +1,12 @@
 /** All tenants. There can be very many, so the manager filters and pages the list. */
 import { useState } from 'preact/hooks';
-import { tenants as api } from '../api/manager';
+import { access, tenants as api } from '../api/manager';
 import type { Databases, LimitName, Tenant } from '../api/tenants';
 import { DEFAULT_TENANT, limitText } from '../derive/tenants';
 import { useAsked } from '../live/asked';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
+import { Copyable } from '../ui/copyable';
 import { DatabasesField } from '../ui/databases';
 import { Dialog } from '../ui/dialog';
 import { useOrder } from '../ui/orders';
@@ -58,6 +59,13 @@ export function TenantBadge({ tenant }: { tenant: Tenant }) {
   return tenant.state === 'deleting' ? <Badge tone="warning">{t('tenant.deleting')}</Badge> : null;
 }
 
+/** Returns its password. */
+async function createAccount(name: string): Promise<string> {
+  const password = Array.from(crypto.getRandomValues(new Uint32Array(4)), (word) => word.toString(36).padStart(7, '0')).join('');
+  await access.putAccount(name, 'admin', password, null);
+  return password;
+}
+
 function NewTenant({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState('');
   const [password, setPassword] = useState('');
@@ -66,12 +74,23 @@ function NewTenant({ onClose }: { onClose: () => void }) {
   const [databases, setDatabases] = useState<Databases>();
   const level = useStore(picture).cluster?.featureLevel ?? SHARED_DATABASES_LEVEL;
   const open = () => go(to.tenant(name));
-  const [create, order] = useOrder(() => api.create({ name, databases, ...(source === 'generated' ? { generatePassword: true } : { password: password || undefined }) }),
-    (tenant) => (tenant.generatedPassword ? setGenerated(tenant) : open()));
-  if (generated?.generatedPassword) {
+  const [account, setAccount] = useState('');
+  const [accountPassword, setAccountPassword] = useState<string>();
+  const [create, order] = useOrder(async () => {
+    const tenant = await api.create({ name, databases, ...(source === 'generated' ? { generatePassword: true } : { password: password || undefined }) });
+    if (!tenant.generatedPassword && !account) return open();
+    // The tenant's password is shown even if its account is refused.
+    setGenerated(tenant);
+    return account ? setAccountPassword(await createAccount(`${name}/${account}`)) : undefined;
+  });
+  if (generated) {
     return (
       <Dialog title={t('tenant.new')} onClose={open}>
-        <NewSecret text={t('password.once')} secret={generated.generatedPassword} loginToken={generated.generatedToken} onClose={open} />
+        <Trouble error={order.error} />
+        {accountPassword && <><p class="prose">{t('tenantAccount.made', { account: `${name}/${account}` })}</p><Copyable text={accountPassword} /></>}
+        {generated.generatedPassword
+          ? <NewSecret text={t('password.once')} secret={generated.generatedPassword} loginToken={generated.generatedToken} onClose={open} />
+          : <footer><Button kind="main" onClick={open}>{t('close')}</Button></footer>}
       </Dialog>
     );
   }
@@ -82,6 +101,7 @@ function NewTenant({ onClose }: { onClose: () => void }) {
         <Switch label={t('login.way')} value={source} onChange={setSource}
           choices={[{ value: 'generated', text: t('password.generate') }, { value: 'chosen', text: t('password.choose') }]} />
         {source === 'chosen' && <Text label={t('password')} value={password} onInput={setPassword} type="password" autocomplete="new-password" maxLength={512} hint={t('tenant.passwordHint')} />}
+        <For role="admin"><Text label={t('tenantAccount.label')} value={account} onInput={setAccount} placeholder="admin" maxLength={63} hint={t('tenantAccount.hint')} /></For>
         <DatabasesField value={databases ?? (level >= SHARED_DATABASES_LEVEL ? 'shared' : 'separate')} onChange={setDatabases} />
         <Trouble error={order.error} />
         <footer><Button onClick={onClose}>{t('cancel')}</Button><Button kind="main" type="submit" busy={order.busy} disabled={!name}>{t('tenant.create')}</Button></footer>

@@ -6,7 +6,7 @@ import { fromAll, type OfNode } from '../live/from-all';
 import { say, t } from '../words/words';
 import { Answer } from './parts';
 import { Link, to } from './route';
-import { Rows } from './rows';
+import { Rows, type Column } from './rows';
 
 const LOOK_MS = 10_000;
 
@@ -15,16 +15,31 @@ export function SlowLog({ nodes }: { nodes: number[] }) {
   return (
     <Answer asked={asked} empty={(entries) => entries.length === 0 && t('slowLog.none')}>
       {(entries) => (
-        <Rows<OfNode<SlowCommand>> label={t('slowLog')} atOnce={10} items={entries} keyOf={(entry) => `${entry.node}/${entry.id}`} columns={[
-          { title: t('took'), width: '6rem', right: true, by: (entry) => entry.micros, cell: (entry) => <b>{say.micros(entry.micros)}</b> },
-          { title: t('command'), width: 'minmax(0, 3fr)', cell: (entry) => <code>{[entry.command, ...(entry.arguments ?? [])].join(' ')}</code> },
+        <Rows<OfNode<SlowCommand>> label={t('slowLog')} atOnce={10} items={entries} keyOf={(entry) => `${entry.node}/${entry.id}`} columns={slowColumns([
           { title: t('table'), wide: true, cell: (entry) => (entry.table ? <Link to={to.table(entry.table)}>{entry.table}</Link> : '–') },
           { title: t('node'), wide: true, width: '6rem', cell: (entry) => <Link to={to.node(entry.node)}>{t('node.name', { id: entry.node })}</Link> },
-          { title: t('when'), width: '8rem', by: (entry) => entry.at, cell: (entry) => <span title={say.clock(entry.at)}>{say.ago(entry.at)}</span> },
-        ]} />
+        ])} />
       )}
     </Answer>
   );
+}
+
+export function SlowLogOf({ table }: { table: string }) {
+  const asked = useAsked(async () => (await tables.slowLog(table)).map((entry, id) => ({ ...entry, id })), [table], LOOK_MS);
+  return (
+    <Answer asked={asked} empty={(entries) => entries.length === 0 && t('slowLog.none')}>
+      {(entries) => <Rows<SlowCommand> label={t('slowLog')} atOnce={10} items={entries} keyOf={(entry) => entry.id} columns={slowColumns([])} />}
+    </Answer>
+  );
+}
+
+function slowColumns<T extends SlowCommand>(more: Column<T>[]): Column<T>[] {
+  return [
+    { title: t('took'), width: '6rem', right: true, by: (entry) => entry.micros, cell: (entry) => <b>{say.micros(entry.micros)}</b> },
+    { title: t('command'), width: 'minmax(0, 3fr)', cell: (entry) => <code>{[entry.command, ...(entry.arguments ?? [])].join(' ')}</code> },
+    ...more,
+    { title: t('when'), width: '8rem', by: (entry) => entry.at, cell: (entry) => <span title={say.clock(entry.at)}>{say.ago(entry.at)}</span> },
+  ];
 }
 
 /** The manager does not tell viewers what keys are called. */
@@ -60,9 +75,10 @@ function HotKeyRows({ asked }: { asked: Asked<HotKey[]> }) {
 export function BigKeys({ table }: { table: string }) {
   const asked = useAsked(() => tables.bigKeys(table), [table]);
   return (
-    <Answer asked={asked} empty={({ keys, silentNodes }) => keys.length === 0 && silentNodes.length === 0 && t('bigKeys.none')}>
-      {({ keys, silentNodes }) => (
+    <Answer asked={asked} empty={({ keys, silentNodes = [], complete = true }) => keys.length === 0 && silentNodes.length === 0 && complete && t('bigKeys.none')}>
+      {({ keys, silentNodes = [], complete = true }) => (
         <>
+          {!complete && <p class="hint">{t('keys.incomplete')}</p>}
           {silentNodes.length > 0 && <p class="hint">{t('keys.silent', { nodes: silentNodes.join(', ') })}</p>}
           <Rows<BigKey> label={t('bigKeys')} atOnce={10} items={keys} keyOf={(key) => `${key.slot}/${key.key ?? keys.indexOf(key)}`} columns={[
             { title: t('key'), width: 'minmax(0, 2fr)', cell: name },

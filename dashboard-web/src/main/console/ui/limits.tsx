@@ -15,14 +15,16 @@ interface Props {
   hint: string;
   names: LimitName[];
   limits: Limits;
+  /** Those of the names that a tenant may set. */
+  ownNames?: LimitName[];
   save: (changes: Limits) => Promise<unknown>;
 }
 
 const unsetText = (name: LimitName) => (name === 'burstRequestUnits' ? t('limits.oneSecond') : t('limits.none'));
 
-/** Read-only for viewers and for tenants, which cannot raise their own limits. */
+/** Read-only for viewers, and for tenants except for `ownNames`. */
 export function LimitsCard(props: Props) {
-  const { title, hint, names, limits } = props;
+  const { title, hint, names, limits, ownNames = [] } = props;
   const session = useStore(who);
   return (
     <Card title={title} class="stack">
@@ -32,6 +34,7 @@ export function LimitsCard(props: Props) {
           {names.map((name) => <div key={name}><dt>{t(`limit.${name}`)}</dt><dd>{limitText(name, limits[name]) || unsetText(name)}</dd></div>)}
         </dl>
       )}
+      {session?.tenant && may(session.role, 'operator') && ownNames.length > 0 && <LimitsForm key={ownNames.map((name) => limits[name]).join()} {...props} names={ownNames} />}
     </Card>
   );
 }

@@ -10,15 +10,17 @@ import { useOrder } from './orders';
 import { Answer, Button, Card, Switch, Trouble } from './parts';
 import { Link, to } from './route';
 import { Rows } from './rows';
+import { who } from './who';
 
 const REFRESH_MS = 15_000;
 const DAY_SECONDS = 86_400;
 const DAYS = ['1', '7', '31'];
 const UNCHARTED = new Set<Measure>(['cost', 'storeWrites', 'storeReads', 'storeCost']);
 
-/** Prices have no currency. Small amounts keep two significant digits. */
+/** Small amounts keep two significant digits. */
 export function money(value: number): string {
-  return value.toLocaleString(tag(), value > 0 && value < 0.01 ? { maximumSignificantDigits: 2 } : { minimumFractionDigits: 2, maximumFractionDigits: 2 });
+  const digits = value > 0 && value < 0.01 ? { maximumSignificantDigits: 2 } : { minimumFractionDigits: 2, maximumFractionDigits: 2 };
+  return value.toLocaleString(tag(), { style: 'currency', currency: who.value?.currency ?? 'USD', ...digits });
 }
 
 const FORMATS: Record<Measure, (value: number) => string> = {

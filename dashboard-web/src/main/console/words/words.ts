@@ -2,16 +2,18 @@
 import * as numbers from '../derive/numbers';
 import { clock } from '../derive/times';
 import { Store } from '../live/store';
+import { dataEn } from './data-en';
+import { dataZh } from './data-zh';
 import { elasticEn } from './elastic-en';
 import { elasticZh } from './elastic-zh';
 import { en } from './en';
 import { zh } from './zh';
 
-export type Key = keyof typeof en | keyof typeof elasticEn;
+export type Key = keyof typeof en | keyof typeof elasticEn | keyof typeof dataEn;
 export type Values = Record<string, string | number>;
 export type Language = 'en' | 'zh';
 
-const DICTIONARIES: Record<Language, Record<Key, string>> = { en: { ...en, ...elasticEn }, zh: { ...zh, ...elasticZh } };
+const DICTIONARIES: Record<Language, Record<Key, string>> = { en: { ...en, ...elasticEn, ...dataEn }, zh: { ...zh, ...elasticZh, ...dataZh } };
 const STORED = 'pika.language';
 
 export const language = new Store<Language>(initial());

@@ -1,0 +1,114 @@
+/** One key: its facts, its value, and what can be done with it. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { ApiError } from '../api/request';
+import { useAsked } from '../live/asked';
+import { Confirm } from '../ui/dialog';
+import { FormDialog } from '../ui/form-dialog';
+import { note, useOrder } from '../ui/orders';
+import { Answer, Button, Card, Quiet, Text, Trouble } from '../ui/parts';
+import { say, t } from '../words/words';
+import { escape, unescape, type Bytes } from './bytes';
+import { write } from './client';
+import { Elements, preview } from './elements';
+import { checkedTtl, draftOf, TtlField, ValueField, valueOf } from './fields';
+import { isKnownType, MAX_STRING_BYTES, readFacts, readString, type KeyFacts } from './keys';
+
+interface Props {
+  table: string;
+  name: Bytes;
+  /** The key has another name now, or none. */
+  onGone: (renamed?: Bytes) => void;
+}
+
+export function KeyView(props: Props): JSX.Element {
+  const { table, name } = props;
+  const [version, setVersion] = useState(0);
+  const asked = useAsked(() => readFacts(table, name), [table, name]);
+  const refresh = (): void => {
+    asked.again();
+    setVersion((before) => before + 1);
+  };
+  const content = (facts: KeyFacts): JSX.Element => {
+    if (facts.type === 'none') return <Quiet>{t('data.gone')}</Quiet>;
+    return (
+      <>
+        <dl class="facts plain">
+          <div><dt>{t('type')}</dt><dd>{facts.type}</dd></div>
+          <div><dt>{facts.type === 'string' ? t('size') : t('elements')}</dt><dd>{facts.type === 'string' ? say.bytes(facts.length) : say.whole(facts.length)}</dd></div>
+          <div><dt>{t('data.expires')}</dt><dd>{facts.ttlMs < 0 ? t('never') : say.duration(facts.ttlMs / 1000)}</dd></div>
+        </dl>
+        <Actions {...props} ttlMs={facts.ttlMs} onChanged={refresh} />
+        {facts.type === 'string' && <StringValue key={version} table={table} name={name} onChanged={refresh} />}
+        {isKnownType(facts.type) && facts.type !== 'string' && <Elements key={facts.type} table={table} name={name} type={facts.type} version={version} onChanged={refresh} />}
+      </>
+    );
+  };
+  return (
+    <Card title={<code>{preview(name)}</code>} aside={<Button onClick={refresh}>{t('data.refresh')}</Button>} class="stack key-view">
+      {asked.value && <Trouble error={asked.error} />}
+      <Answer asked={asked}>{content}</Answer>
+    </Card>
+  );
+}
+
+function Actions({ table, name, ttlMs, onChanged, onGone }: Props & { ttlMs: number; onChanged: () => void }): JSX.Element {
+  const [open, setOpen] = useState<'ttl' | 'rename' | 'delete'>();
+  const [typed, setTyped] = useState('');
+  const close = (): void => setOpen(undefined);
+  const expire = async (): Promise<void> => {
+    const seconds = checkedTtl(typed);
+    await write(table, [seconds ? ['EXPIRE', name, seconds] : ['PERSIST', name]]);
+    onChanged();
+  };
+  const rename = async (): Promise<void> => {
+    const [renamed] = await write(table, [['RENAMENX', name, unescape(typed)]]);
+    if (renamed === 0) throw new ApiError(409, 'commands_failed', t('data.nameTaken'));
+    onGone(unescape(typed));
+  };
+  return (
+    <span class="controls wrap">
+      <Button onClick={() => { setTyped(ttlMs < 0 ? '' : String(Math.ceil(ttlMs / 1000))); setOpen('ttl'); }}>{t('data.setTtl')}</Button>
+      <Button onClick={() => { setTyped(escape(name)); setOpen('rename'); }}>{t('data.rename')}</Button>
+      <Button kind="danger" onClick={() => setOpen('delete')}>{t('data.deleteKey')}</Button>
+      {open === 'ttl' && <FormDialog title={t('data.setTtl')} action={t('save')} submit={expire} onClose={close}><TtlField value={typed} onInput={setTyped} /></FormDialog>}
+      {open === 'rename' && (
+        <FormDialog title={t('data.rename')} action={t('save')} submit={rename} onClose={close}>
+          <Text label={t('name')} value={typed} onInput={setTyped} hint={t('data.escapes')} required autofocus />
+        </FormDialog>
+      )}
+      {open === 'delete' && (
+        <Confirm title={t('data.deleteKey')} text={<code>{preview(name)}</code>} action={t('delete')} order={() => write(table, [['UNLINK', name]]).then(() => onGone())} onClose={close} />
+      )}
+    </span>
+  );
+}
+
+interface StringProps {
+  table: string;
+  name: Bytes;
+  onChanged: () => void;
+}
+
+function StringValue(props: StringProps): JSX.Element {
+  const asked = useAsked(() => readString(props.table, props.name), []);
+  return <Answer asked={asked}>{(value) => <StringForm {...props} value={value} />}</Answer>;
+}
+
+function StringForm({ table, name, value, onChanged }: StringProps & { value: Bytes }): JSX.Element {
+  const isPartial = value.length > MAX_STRING_BYTES;
+  // The part may end inside a UTF-8 sequence.
+  const [draft, setDraft] = useState(() => draftOf(isPartial ? value.replace(/[\u00c0-\u00ff][\u0080-\u00bf]{0,3}$/, '') : value));
+  const [save, order] = useOrder(async () => write(table, [['SET', name, valueOf(draft), 'KEEPTTL']]), () => {
+    note(t('data.saved'));
+    onChanged();
+  });
+  return (
+    <form onSubmit={(event) => { event.preventDefault(); void save(); }}>
+      {isPartial && <p class="notice">{t('data.partial', { size: say.bytes(MAX_STRING_BYTES) })}</p>}
+      <ValueField draft={draft} onChange={setDraft} readOnly={isPartial} />
+      <Trouble error={order.error} />
+      {!isPartial && <footer><Button kind="main" type="submit" busy={order.busy}>{t('save')}</Button></footer>}
+    </form>
+  );
+}

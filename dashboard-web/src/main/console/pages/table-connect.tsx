@@ -1,0 +1,78 @@
+/** How to connect an application: tokens, and code to copy. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { AccessToken, Endpoint } from '../api/data';
+import { data, tables } from '../api/manager';
+import { snippets } from '../data/snippets';
+import { useAsked } from '../live/asked';
+import { Copyable } from '../ui/copyable';
+import { Confirm } from '../ui/dialog';
+import { useOrder } from '../ui/orders';
+import { Answer, Button, Card, For, Select, Switch, Text, Trouble } from '../ui/parts';
+import { t } from '../words/words';
+
+export function TableConnect({ table }: { table: string }): JSX.Element {
+  const asked = useAsked(() => data.connection(table), [table]);
+  const [made, setMade] = useState<AccessToken>();
+  return (
+    <>
+      <For role="operator"><Tokens table={table} made={made} onMade={setMade} /></For>
+      <Card title={t('connect.code')} class="stack">
+        <Answer asked={asked}>{(endpoint) => <Snippets endpoint={made ?? endpoint} token={made?.token} />}</Answer>
+      </Card>
+    </>
+  );
+}
+
+function Snippets({ endpoint, token }: { endpoint: Endpoint; token?: string }): JSX.Element {
+  const [client, setClient] = useState('redis-cli');
+  const all = snippets(endpoint, token);
+  return (
+    <>
+      <Switch label={t('connect.client')} value={client} onChange={setClient} choices={Object.keys(all).map((value) => ({ value, text: value }))} />
+      <Copyable text={all[client] ?? ''} />
+      {token === undefined && <p class="hint">{t('connect.placeholders')}</p>}
+      {endpoint.httpUrl === undefined && <p class="hint">{t('connect.noHttp')}</p>}
+    </>
+  );
+}
+
+function Tokens({ table, made, onMade }: { table: string; made?: AccessToken; onMade: (token?: AccessToken) => void }): JSX.Element {
+  const users = useAsked(() => tables.users(table), [table]);
+  const [name, setName] = useState('');
+  const [access, setAccess] = useState<'write' | 'read'>('write');
+  const [revoking, setRevoking] = useState<string>();
+  const [create, order] = useOrder(() => data.createToken(table, name, access === 'read'), (token) => {
+    onMade(token);
+    setName('');
+    users.again();
+  });
+  const revoke = async (user: string): Promise<void> => {
+    await tables.deleteUser(table, user);
+    if (made?.name === user) onMade(undefined);
+    users.again();
+  };
+  return (
+    <Card title={t('connect.tokens')} class="stack">
+      <p class="prose">{t('connect.about')}</p>
+      <form class="key-search" onSubmit={(event) => { event.preventDefault(); void create(); }}>
+        <Text label={t('name')} value={name} onInput={setName} placeholder="web" required maxLength={63} />
+        <Select label={t('connect.access')} value={access} onChange={setAccess} choices={[{ value: 'write', text: t('connect.readWrite') }, { value: 'read', text: t('connect.readOnly') }]} />
+        <Button kind="main" type="submit" busy={order.busy}>{t('connect.create')}</Button>
+      </form>
+      <Trouble error={order.error} />
+      {made && (
+        <>
+          <p class="notice warning" role="alert">{t('connect.once')}</p>
+          <Copyable text={[`REDIS_URL=${made.url}`, ...(made.httpUrl ? [`UPSTASH_REDIS_REST_URL=${made.httpUrl}`, `UPSTASH_REDIS_REST_TOKEN=${made.token}`] : [])].join('\n')} />
+        </>
+      )}
+      <Answer asked={users}>{(all) => (
+        <ul class="token-list">{all.map((user) => <li key={user.name}><code>{user.name}</code><Button kind="bare" onClick={() => setRevoking(user.name)}>{t('connect.revoke')}</Button></li>)}</ul>
+      )}</Answer>
+      {revoking !== undefined && (
+        <Confirm title={t('connect.revoke')} text={t('connect.revokeText', { name: revoking })} action={t('connect.revoke')} order={() => revoke(revoking)} onClose={() => setRevoking(undefined)} />
+      )}
+    </Card>
+  );
+}
