@@ -35,5 +35,5 @@ USER 10001:10001
 WORKDIR /data
 VOLUME /data
 ENTRYPOINT ["/opt/pika/bin/pika"]
-EXPOSE 9220 9300
+EXPOSE 9220 9290 9300
 CMD ["server", "standalone", "--set", "dir=/data/standalone", "--set", "bind=0.0.0.0", "--set", "advertise-host=127.0.0.1", "--set", "require-password=yes", "--set", "allow-plain-http=yes"]

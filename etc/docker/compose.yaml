@@ -1,6 +1,6 @@
 # A trial cluster on one machine: etcd, MinIO, two managers, and three nodes for serverless and classic tables.
 # Compute nodes run in the leading manager's container, so use it only with tenants that you trust. docs/deployment.md has the commands.
-# On 127.0.0.1: Redis clients at 9221 to 9223, node metrics at 8221 to 8223, the console at 9300 and 9310.
+# On 127.0.0.1: Redis clients at 9221 to 9223, the HTTP API at 9290, node metrics at 8221 to 8223, the console at 9300 and 9310.
 # Only tables with a password are served.
 
 x-pika: &pika
@@ -119,7 +119,9 @@ services:
       - --set=advertise-host=node-1
       - --set=manager=manager-1:9301,manager-2:9301
       - --set=cluster-secret-file=/run/secrets/cluster-secret
-    ports: ["127.0.0.1:9221:9221", "127.0.0.1:8221:8221"]
+      - --set=http-port=9290
+      - --set=announce-http-url=http://127.0.0.1:9290
+    ports: ["127.0.0.1:9221:9221", "127.0.0.1:8221:8221", "127.0.0.1:9290:9290"]
     volumes: ["node-1:/data"]
 
   node-2:

@@ -66,6 +66,8 @@ gateway:
   service: {type: ClusterIP, port: 6379, annotations: {}}
   # The address that cluster-mode clients are told to use. Default: the Service's.
   announce: {host: "", port: 0}
+  # The Service's port for the HTTP API; 0 turns it off. Set url if clients come through an Ingress.
+  http: {port: 0, url: ""}
   # Keep each role's memory setting about 10% below its limit.
   settings: {memory: 896mb}
   resources:

@@ -38,6 +38,15 @@ tls-port: 9222
 tls-cert-file: /secrets/tls/tls.crt
 tls-key-file: /secrets/tls/tls.key
 {{- end }}
+{{- $http := ($gateway.http).port }}
+http-port: {{ if and $http (not $gateway.tlsSecret) }}9290{{ else }}0{{ end }}
+{{- if $http }}
+{{- $scheme := empty $gateway.tlsSecret | ternary "http" "https" }}
+announce-http-url: {{ $gateway.http.url | default (printf "%s://%s:%d" $scheme (include "pika.announcedHost" .root) (int $http)) | quote }}
+{{- if $gateway.tlsSecret }}
+https-port: 9290
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{- define "pika.settings.standalone" -}}

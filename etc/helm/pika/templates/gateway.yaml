@@ -14,6 +14,9 @@ spec:
   selector: {{ include "pika.labels" $context }}
   ports:
     - {name: redis, port: {{ .Values.gateway.service.port }}, targetPort: redis}
+    {{- with (.Values.gateway.http).port }}
+    - {name: http, port: {{ . }}, targetPort: 9290}
+    {{- end }}
 {{- if not (.Values.standalone).enabled }}
 ---
 apiVersion: apps/v1

@@ -30,7 +30,7 @@ spec:
     matchLabels: {{ include "pika.labels" $gateway }}
   policyTypes: [Ingress]
   ingress:
-    - ports: [{port: {{ include "pika.clientPort" $ }}}]
+    - ports: [{port: {{ include "pika.clientPort" $ }}}{{ if (.Values.gateway.http).port }}, {port: 9290}{{ end }}]
       {{- with .Values.networkPolicy.clients }}
       from: {{ toJson . }}
       {{- end }}

@@ -94,6 +94,18 @@ class ChartIT {
   }
 
   @Test
+  void theHttpApiIsOpenedOnRequestAndUsesTheGatewaysCertificate() throws Exception {
+    assertThat(render("objectStore: {claim: objects}").toString()).doesNotContain("9290");
+    Map<String, JsonNode> objects = render(
+        "{objectStore: {claim: objects}, gateway: {tlsSecret: tls, http: {port: 443}}}");
+    assertThat(String.valueOf(objects.get("Deployment/pika-gateway")))
+        .contains("http-port=0", "https-port=9290", "announce-http-url=https://pika.default.svc:443");
+    assertThat(String.valueOf(objects.get("Service/pika"))).contains("\"port\":443,\"targetPort\":9290");
+    assertThat(Objects.requireNonNull(objects.get("NetworkPolicy/pika-gateway")).findValuesAsString("port"))
+        .containsExactly("9222", "9290");
+  }
+
+  @Test
   void theStandaloneFormIsOnePod() throws Exception {
     List<JsonNode> containers = render("standalone: {enabled: true}").values().stream()
         .flatMap(object -> object.findValues("containers").stream()).toList();
