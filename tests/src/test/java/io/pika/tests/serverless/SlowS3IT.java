@@ -13,6 +13,7 @@ import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import io.pika.tests.Soak;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,8 +35,13 @@ class SlowS3IT {
   private static final List<String> TENANTS = List.of("first", "second", "third", "fourth");
   private static final int TABLES_PER_TENANT = 125;
   private static final int TABLES = TENANTS.size() * TABLES_PER_TENANT;
+  private static final int TABLES_PER_STEP = 25;
+  private static final long STEP_MS = 200;
   private static final int VALUE_BYTES = 4096;
   private static final int BATCH = 256;
+  /** Until then, the JIT compilers of seven processes take a third of two cores. */
+  private static final Duration WARM_UP = Duration.ofSeconds(60);
+  private static final String PUTS = "pika_object_store_requests_total{operation=\"put\"}";
 
   private FaultyS3 s3;
   private ServerlessCluster cluster;
@@ -76,43 +82,62 @@ class SlowS3IT {
           .gather(Gatherers.mapConcurrent(32, body -> cluster.api().post("/tables", body)))
           .forEach(answer -> answer.good());
     }
-    try (RespConnection client = cluster.gateway().connect()) {
-      client.timeout(ServerlessCluster.TIMEOUT);
-      for (String tenant : TENANTS) {
-        assertThat(client.call("AUTH", tenant, TestCluster.passwordOf(tenant))).isEqualTo(RespValue.OK);
-        for (int table = 0; table < TABLES_PER_TENANT; table++) {
-          assertThat(client.call("SELECT", Integer.toString(16 + table))).isEqualTo(RespValue.OK);
-          assertThat(client.call("INCR", "count").number()).isOne();
-        }
+    List<RespConnection> clients = IntStream.range(0, TABLES).boxed()
+        .gather(Gatherers.mapConcurrent(32, this::connectAndWake)).toList();
+    try {
+      writeAll(clients, WARM_UP);
+      for (int latencyMs : List.of(0, 100)) {
+        s3.addLatency(Duration.ofMillis(latencyMs));
+        double putsBefore = metric(PUTS);
+        double lagSeconds = writeAll(clients, Duration.ofMinutes(1));
+        // A delta and a manifest.
+        double uploads = (metric(PUTS) - putsBefore) / 2 / TABLES;
+        System.out.printf("SlowS3IT: %d tables at %d ms: %.1f uploads each a minute, longest lag %.1f s%n",
+            TABLES, latencyMs, uploads, lagSeconds);
+        assertThat(metric("pika_storage_failing_tables")).isZero();
+        // The interval starts at the first write after an upload. A round takes 12 s, or 16 s if its upload starts 2 s late.
+        assertThat(uploads).isGreaterThan(4.75);
       }
-      s3.addLatency(Duration.ofMillis(100));
-      writeAll(client, Duration.ofSeconds(40));
-      double putsBefore = metric("pika_object_store_requests_total{operation=\"put\"}");
-      double lagSeconds = writeAll(client, Duration.ofSeconds(60));
-      double uploads = (metric("pika_object_store_requests_total{operation=\"put\"}") - putsBefore) / 2;
-      System.out.printf("SlowS3IT: %d tables at 100 ms: %.1f uploads each a minute, longest lag %.1f s%n",
-          TABLES, uploads / TABLES, lagSeconds);
-      assertThat(metric("pika_storage_failing_tables")).isZero();
-      assertThat(uploads).isGreaterThan(TABLES);
+    } finally {
+      for (RespConnection client : clients) {
+        client.close();
+      }
     }
   }
 
-  /** Writes each table about once a second, and returns the longest upload lag in seconds. */
-  private double writeAll(RespConnection client, Duration duration) throws IOException {
+  private RespConnection connectAndWake(int table) {
+    String tenant = TENANTS.get(table % TENANTS.size());
+    try {
+      RespConnection client = cluster.gateway().connect();
+      client.timeout(ServerlessCluster.TIMEOUT);
+      assertThat(client.call("AUTH", tenant, TestCluster.passwordOf(tenant))).isEqualTo(RespValue.OK);
+      assertThat(client.call("SELECT", Integer.toString(16 + table / TENANTS.size())))
+          .isEqualTo(RespValue.OK);
+      assertThat(client.call("INCR", "count").number()).isOne();
+      return client;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Writes each table every four seconds, a few at a time, and returns the longest upload lag in seconds. */
+  private double writeAll(List<RespConnection> clients, Duration duration) throws IOException {
     double lagSeconds = 0;
-    long endNanos = System.nanoTime() + duration.toNanos();
-    while (System.nanoTime() < endNanos) {
-      long startNanos = System.nanoTime();
-      for (String tenant : TENANTS) {
-        client.send("AUTH", tenant, TestCluster.passwordOf(tenant));
-        for (int table = 0; table < TABLES_PER_TENANT; table++) {
-          client.send("SELECT", Integer.toString(16 + table));
-          client.send("INCR", "count");
-        }
+    long startNanos = System.nanoTime();
+    for (int step = 0; step < duration.toMillis() / STEP_MS; step++) {
+      int first = step * TABLES_PER_STEP % TABLES;
+      List<RespConnection> due = clients.subList(first, first + TABLES_PER_STEP);
+      for (RespConnection client : due) {
+        client.send("INCR", "count");
+        client.flush();
       }
-      readAll(client, TENANTS.size() + 2 * TABLES);
-      lagSeconds = Math.max(lagSeconds, metric("pika_storage_upload_lag_seconds"));
-      Pause.millis(Math.max(0, 1000 - millisSince(startNanos)));
+      for (RespConnection client : due) {
+        assertThat(client.read().number()).isPositive();
+      }
+      if (step % 5 == 0) {
+        lagSeconds = Math.max(lagSeconds, metric("pika_storage_upload_lag_seconds"));
+      }
+      Pause.millis(Math.max(0, (step + 1) * STEP_MS - millisSince(startNanos)));
     }
     return lagSeconds;
   }
@@ -206,14 +231,6 @@ class SlowS3IT {
     TestCluster.delete(storage.dir().resolve("storage"));
     storage.start();
     ServerlessCluster.await("the probe has passed", () -> metric("pika_object_store_up") == 1);
-  }
-
-  private static void readAll(RespConnection client, int replies) throws IOException {
-    client.flush();
-    for (int i = 0; i < replies; i++) {
-      RespValue reply = client.read();
-      assertThat(reply.isError()).as("%s", reply).isFalse();
-    }
   }
 
   private double metric(String series) {

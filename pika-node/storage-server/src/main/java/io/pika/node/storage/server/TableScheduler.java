@@ -40,6 +40,8 @@ import org.slf4j.LoggerFactory;
 final class TableScheduler implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TableScheduler.class);
   private static final long BUSY_POLL_MS = 250;
+  /** From this many busy tables on, a group rests a millisecond for each between polls. */
+  private static final int MANY_TABLES = 32;
   private static final long IDLE_POLL_MS = 3000;
   /** How long an active table of a shared node is left out of the polls while it has no work. */
   private static final long SHARED_REST_MS = 10_000;
@@ -194,9 +196,15 @@ final class TableScheduler implements AutoCloseable {
     Group group = new Group(id, new Semaphore(0), new PollSet(), new TreeSet<>());
     pollers.execute(() -> {
       try {
-        for (long pauseMs = BUSY_POLL_MS; !pollers.isShutdown(); pauseMs = poll(group)) {
+        for (long pauseMs = BUSY_POLL_MS; !pollers.isShutdown();) {
           boolean _ = group.wakeUp.tryAcquire(pauseMs, TimeUnit.MILLISECONDS);
           group.wakeUp.drainPermits();
+          pauseMs = poll(group);
+          // Each finished job asks for a poll, which visits all busy tables. Many of them therefore share one.
+          long tables = polled(group).count();
+          long restMs = tables < MANY_TABLES ? 0 : Math.min(BUSY_POLL_MS, tables);
+          Thread.sleep(restMs);
+          pauseMs = Math.max(0, pauseMs - restMs);
         }
       } catch (InterruptedException stopping) {
         Thread.currentThread().interrupt();
