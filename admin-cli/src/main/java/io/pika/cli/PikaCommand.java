@@ -71,11 +71,11 @@ import picocli.CommandLine.Spec;
 
 /** {@code ./pika} itself: the list of its commands, and what becomes of their errors. */
 @Command(name = "pika", mixinStandardHelpOptions = true, description = "Run and manage Pika Serverless, a Redis-compatible database.", synopsisSubcommandLabel = "COMMAND", footer = {
-    "", "First steps:", "  ./pika up                                        a manager and three nodes",
+    "", "First steps:", "  ./pika up                                       # a manager and three nodes",
     "  redis-cli -p 9221 set greeting hello             any node, any Redis client",
     "  ./pika table create shop --slots 64 --password-prompt",
-    "  ./pika shell shop                                run Redis commands", "  ./pika status",
-    "  ./pika down                                      stop and keep the data", "", "Serverless tables:",
+    "  ./pika shell shop                               # run Redis commands", "  ./pika status",
+    "  ./pika down                                     # stop and keep the data", "", "Serverless tables:",
     "  ./pika up --serverless",
     "  ./pika table create app --serverless --password-prompt",
     "  ./pika table branch app app-before --at 10m",

@@ -87,7 +87,8 @@ class RoutesPageTest {
               : String.join(", ", can.stream().map(command -> "`" + command + "`").toList()))
           .append(" |\n");
     }
-    assertThat(missing).as("routes that no command asks for: %s; these were tried: %s", missing, said).isEmpty();
+    assertThat(missing).as("routes that no command asks for: %s; these were tried: %s", missing, said)
+        .isEmpty();
     assertThat(INSTEAD.keySet()).as("has a command by now").doesNotContainAnyElementsOf(commands.keySet());
     PagesTest.check("docs/rest-api.md", table.toString());
   }

@@ -48,7 +48,7 @@ public final class TokenCommands implements Runnable {
 
   @Command(name = "create", mixinStandardHelpOptions = true, description = "Create a token. It is shown only once; the manager stores its hash.", footer = {
       "", "Examples:", "  (umask 077; ./pika token create ci --role operator > ci.token)",
-      "  ./pika token create acme/ci --role operator      for tenant acme only"})
+      "  ./pika token create acme/ci --role operator     # for tenant acme only"})
   int create(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME", description = "Name of the token, such as the program that uses it.") String name,
       @Option(names = "--tenant", paramLabel = "TENANT", description = "Restrict it to this tenant; the same as naming it TENANT/NAME.") @Nullable String tenant,

@@ -7,6 +7,7 @@ import io.pika.cli.command.OutputOptions;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
+import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Screen;
 import io.pika.cli.show.TextTable;
 import java.time.Duration;
@@ -30,6 +31,13 @@ public final class StandbyCommands {
   int status(@Mixin ManagerOptions manager, @Mixin OutputOptions output) throws Exception {
     JsonNode status = manager.api(surroundings).get("/standby");
     Screen screen = output.screen(surroundings);
+    if (screen.form() == OutputForm.TABLE && status.path("source").asString("").isEmpty()) {
+      screen.card(status,
+          List.of(Column.of("role", "role"), Column.of("cluster", "clusterId"),
+              Column.of("read-only", "readOnly"),
+              Column.of("last checkpoint", "checkpointAt"), Column.of("error", "error")));
+      return ExitCode.OK;
+    }
     screen.card(status,
         List.of(Column.of("role", "role"), Column.of("cluster", "clusterId"), Column.of("source", "source"),
             Column.of("read-only", "readOnly"), Column.of("complete until", "completeUntil"),

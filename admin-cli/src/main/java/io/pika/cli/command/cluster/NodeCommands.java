@@ -103,7 +103,7 @@ public final class NodeCommands implements Runnable {
       "Move all replicas off a node while clients keep running.",
       "The node stays in the cluster and gets no new replicas until node undrain. A drained node can be stopped or removed.",
       "A compute node hands its tables over within ten minutes, and then exits."}, footer = {
-          "", "Example:", "  ./pika node drain 3 --dry-run     show the planned moves"})
+          "", "Example:", "  ./pika node drain 3 --dry-run    # show the planned moves"})
   int drain(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin MoveOptions move,
       @Parameters(paramLabel = "ID", description = "Node ID, from node list.") int id)
       throws Exception {
@@ -116,7 +116,7 @@ public final class NodeCommands implements Runnable {
       "Move all of a node's replicas to another node, then remove it.",
       "Tables stay online. The old node's process exits at the end, so point its clients to another address first."}, footer = {
           "", "Examples:",
-          "  ./pika node replace 3 --by 4 --dry-run     show the planned moves",
+          "  ./pika node replace 3 --by 4 --dry-run    # show the planned moves",
           "  ./pika node replace 3 --by 4"})
   int replace(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin MoveOptions move,
       @Parameters(paramLabel = "ID", description = "ID of the node to replace.") int id,

@@ -46,9 +46,9 @@ import tools.jackson.databind.node.ObjectNode;
     "Active serverless tables are suspended, and wake on new compute processes.",
     "Processes of the local cluster are started from the current build. Others need a supervisor such as systemd."}, footer = {
         "", "Examples:",
-        "  ./pika restart --dry-run     list the slots that would pause",
-        "  ./pika restart               all nodes and managers",
-        "  ./pika restart 3             only node 3"})
+        "  ./pika restart --dry-run    # list the slots that would pause",
+        "  ./pika restart              # all nodes and managers",
+        "  ./pika restart 3            # only node 3"})
 public final class RestartCommand implements Callable<Integer> {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
   private static final List<Column> PLAN = List.of(Column.number("node", "node"),

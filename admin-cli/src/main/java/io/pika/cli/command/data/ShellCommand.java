@@ -33,12 +33,12 @@ import picocli.CommandLine.Parameters;
     "Run Redis commands on a table, like redis-cli.",
     "Connects to a node listed by the manager. Uses TLS if the node has a tls-port, verified with --ca-file.",
     "Prompts for the password if one is required."}, footer = {
-        "", "Examples:", "  ./pika shell shop                        interactive; type help for help",
-        "  ./pika shell shop GET user:1             one command",
-        "  ./pika shell shop < commands.txt         one per line; exits with 1 on error",
+        "", "Examples:", "  ./pika shell shop                       # interactive; type help for help",
+        "  ./pika shell shop GET user:1            # one command",
+        "  ./pika shell shop < commands.txt        # one per line; exits with 1 on error",
         "  ./pika shell shop --user app SUBSCRIBE news",
         "  ./pika shell redis://acme:secret@127.0.0.1:9220/3",
-        "  ./pika shell --node redis://127.0.0.1:9221 default PING     without a manager"})
+        "  ./pika shell --node redis://127.0.0.1:9221 default PING    # without a manager"})
 public final class ShellCommand implements Callable<Integer> {
 
   private final Surroundings surroundings;

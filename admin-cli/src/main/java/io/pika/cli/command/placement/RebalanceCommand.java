@@ -14,9 +14,9 @@ import picocli.CommandLine.Parameters;
     "Rebalance slots across nodes with as few moves as possible.",
     "Tables stay online. A slot's replicas stay on separate nodes and span as many zones as before."}, footer = {
         "",
-        "Examples:", "  ./pika rebalance --dry-run       show the planned moves",
-        "  ./pika rebalance                 after adding or undraining a node",
-        "  ./pika rebalance shop            only one table"})
+        "Examples:", "  ./pika rebalance --dry-run      # show the planned moves",
+        "  ./pika rebalance                # after adding or undraining a node",
+        "  ./pika rebalance shop           # only one table"})
 public final class RebalanceCommand implements Callable<Integer> {
   private final Surroundings surroundings;
 

@@ -81,7 +81,7 @@ public final class SlotCommands implements Runnable {
       "Move slots to another node while the table stays online.",
       "If the target already has a replica, only leadership is transferred."}, footer = {"", "Examples:",
           "  ./pika slot move shop --slots 0-21 --to 3 --dry-run",
-          "  ./pika slot move shop --from 1 --to 3       all of its replicas on node 1"})
+          "  ./pika slot move shop --from 1 --to 3      # all of its replicas on node 1"})
   int move(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin MoveOptions move,
       @Parameters(paramLabel = "TABLE", description = "Name of the table.") String table,
       @Option(names = "--slots", paramLabel = "SLOTS", defaultValue = "", description = "Slot ranges, such as 0-21,40. Default: all.") String slots,

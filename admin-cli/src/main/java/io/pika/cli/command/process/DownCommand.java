@@ -36,10 +36,10 @@ import picocli.CommandLine.Spec;
     "Stop the local cluster or some of its processes.",
     "Data is kept unless you give --purge. A process that does not stop in time is killed; it recovers acknowledged writes from its log."}, footer = {
         "", "Examples:",
-        "  ./pika down                stop all processes",
-        "  ./pika down node-2         stop one; ./pika up restarts it",
+        "  ./pika down               # stop all processes",
+        "  ./pika down node-2        # stop one; ./pika up restarts it",
         "  ./pika down node-2 --kill  simulate a crash",
-        "  ./pika down --purge        stop and delete the cluster"})
+        "  ./pika down --purge       # stop and delete the cluster"})
 public final class DownCommand implements Callable<Integer> {
   private final Surroundings surroundings;
 

@@ -27,9 +27,9 @@ import picocli.CommandLine.Spec;
 
 @Command(name = "logs", mixinStandardHelpOptions = true, description = {
     "Show the logs of the local cluster."}, footer = {"", "Examples:",
-        "  ./pika logs                  the last lines of every log",
+        "  ./pika logs                 # the last lines of every log",
         "  ./pika logs node-1 -n 200",
-        "  ./pika logs manager -f       follow until Ctrl-C"})
+        "  ./pika logs manager -f      # follow until Ctrl-C"})
 public final class LogsCommand implements Callable<Integer> {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(250);
 

@@ -37,10 +37,10 @@ import picocli.CommandLine.Spec;
     "Start a local cluster and wait until it is ready.",
     "If the cluster exists, only its missing processes are started. They run in the background until ./pika down."}, footer = {
         "", "Examples:",
-        "  ./pika up --standalone       everything in one process",
-        "  ./pika up                    one manager and three nodes",
-        "  ./pika up --serverless       also a gateway and a compute pool",
-        "  ./pika up --nodes 5          also adds nodes to a running cluster",
+        "  ./pika up --standalone      # everything in one process",
+        "  ./pika up                   # one manager and three nodes",
+        "  ./pika up --serverless      # also a gateway and a compute pool",
+        "  ./pika up --nodes 5         # also adds nodes to a running cluster",
         "  ./pika up --serverless --object-store s3://bucket/pika",
         "  ./pika up --etcd http://127.0.0.1:2379 --managers 3",
         "  ./pika up --dir /tmp/second --base-port 9420"})
