@@ -1,4 +1,4 @@
-package io.pika.manager.rest.sso;
+package io.pika.testkit.oidc;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -18,36 +18,37 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 
 /** An OpenID Connect provider on loopback, which hands out the ID token that a test has set. */
-final class MockProvider implements AutoCloseable {
-  final ECKey key = newKey();
-  volatile String idToken = "";
-  volatile String tokenRequest = "";
+public final class MockProvider implements AutoCloseable {
+  public final ECKey key = newKey();
+  public volatile String idToken = "";
+  public volatile String tokenRequest = "";
   private final HttpServer server = HttpServer
       .create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
-  MockProvider() throws IOException, JOSEException {
+  public MockProvider() throws IOException, JOSEException {
     serve("/.well-known/openid-configuration",
         () -> """
             {"issuer": "@", "authorization_endpoint": "@/authorize", "token_endpoint": "@/token", "jwks_uri": "@/keys",
              "subject_types_supported": ["public"]}"""
             .replace("@", issuer()));
+    serve("/authorize", () -> "{}");
     serve("/keys", () -> new JWKSet(key).toString());
     serve("/token",
         () -> "{\"access_token\": \"a\", \"token_type\": \"Bearer\", \"id_token\": \"" + idToken + "\"}");
     server.start();
   }
 
-  static ECKey newKey() throws JOSEException {
+  public static ECKey newKey() throws JOSEException {
     return new ECKeyGenerator(Curve.P_256).keyID("1").generate();
   }
 
-  static String sign(JWTClaimsSet claims, ECKey key) throws JOSEException {
+  public static String sign(JWTClaimsSet claims, ECKey key) throws JOSEException {
     SignedJWT token = new SignedJWT(new JWSHeader.Builder(JWSAlgorithm.ES256).keyID("1").build(), claims);
     token.sign(new ECDSASigner(key));
     return token.serialize();
   }
 
-  String issuer() {
+  public String issuer() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 

@@ -70,12 +70,23 @@ final class ServerlessConsoleIT {
       assertThat(client.call("AUTH", "acme", PASSWORD).text()).isEqualTo("OK");
       assertThat(client.call("SELECT", "3").text()).isEqualTo("OK");
       assertThat(client.call("SET", "greeting", "hello").text()).isEqualTo("OK");
-      Instant written = Instant.now();
+      cluster.suspend("acme/db3");
       rows(page, "Tables").getByText("db3").click();
+      var data = new DataConsole(page, client);
+      assertThat(state(page)).hasText("suspended");
+      data.open("Data");
+      assertThat(button(page, "Wake and browse")).isVisible();
+      assertThat(cluster.state("acme/db3")).isEqualTo("suspended");
+      button(page, "Wake and browse").click();
+      data.addAndEditAKeyOfEachType();
+      data.editBinaryDataAndDeleteIt();
+      data.createAndRevokeAToken();
+      Instant written = Instant.now();
       page.locator(".tabs").getByText("Restore").click();
       String beforeFlush = windowEndAfter(page, written);
       assertThat(beforeFlush).matches(".* -0[78]:00");
-      assertThat(client.call("FLUSHDB").text()).isEqualTo("OK");
+      data.flushInTheCommandLine();
+      data.open("Restore");
 
       // Both with its offset and as a plain local time, it means the moment that the form shows.
       for (String typed : List.of(beforeFlush, beforeFlush.substring(0, beforeFlush.lastIndexOf(' ')))) {
@@ -86,7 +97,9 @@ final class ServerlessConsoleIT {
       page.locator("dialog [type=submit]").click();
       assertThat(page.locator(".notice")).containsText("Restore in place: db3 · Done");
       assertThat(client.call("GET", "greeting").text()).isEqualTo("hello");
+      data.assertTheKeysAreBack();
 
+      data.open("Restore");
       button(page, "Undo restore").click();
       page.locator("dialog [type=submit]").click();
       assertThat(rows(page, "Replaced states").getByRole(AriaRole.LINK)).hasCount(2);

@@ -13,6 +13,7 @@ import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
 import io.pika.manager.rest.RestTestServer;
 import io.pika.manager.rest.RestTestServer.Answer;
 import io.pika.manager.state.access.Role;
+import io.pika.testkit.oidc.MockProvider;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;

@@ -299,7 +299,8 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
     }
     HttpRequest head = exchange == null ? null : exchange.head();
     isLast |= head == null || !HttpUtil.isKeepAlive(head);
-    FullHttpResponse encoded = response.encode(head == null || head.headers().contains(HttpHeaderNames.ORIGIN));
+    FullHttpResponse encoded = response
+        .encode(head == null || head.headers().contains(HttpHeaderNames.ORIGIN));
     HttpUtil.setKeepAlive(encoded.headers(), head == null ? HttpVersion.HTTP_1_1 : head.protocolVersion(),
         !isLast);
     if (head != null && head.method().equals(HttpMethod.HEAD)) {

@@ -42,7 +42,8 @@ record Response(HttpResponseStatus status, AsciiString type, Bytes body) {
     HttpHeaders headers = common(response, type).addInt(HttpHeaderNames.CONTENT_LENGTH, body.size())
         .add(SYNC_TOKEN, Long.toHexString(ThreadLocalRandom.current().nextLong()));
     if (forBrowser) {
-      headers.add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, ANY).add(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, SYNC_TOKEN);
+      headers.add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, ANY)
+          .add(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, SYNC_TOKEN);
     }
     if (status.equals(HttpResponseStatus.NO_CONTENT)) {
       headers.add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, METHODS)

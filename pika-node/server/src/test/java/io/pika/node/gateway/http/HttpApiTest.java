@@ -173,7 +173,8 @@ class HttpApiTest {
 
   @Test
   void preflightHeadContinueAndChunksWork() throws IOException {
-    assertThat(http.send("OPTIONS /pipeline HTTP/1.1\r\nOrigin: https://app.example\r\n\r\n").read().headers())
+    assertThat(
+        http.send("OPTIONS /pipeline HTTP/1.1\r\nOrigin: https://app.example\r\n\r\n").read().headers())
         .containsEntry("access-control-allow-origin", "*").containsKey("access-control-allow-headers");
     assertThat(http.send("HEAD /ping?_token=" + TOKEN + " HTTP/1.1\r\n\r\n").readHead().status())
         .isEqualTo(200);

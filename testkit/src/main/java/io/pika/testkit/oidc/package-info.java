@@ -1,0 +1,3 @@
+/** A mock identity provider. */
+@org.jspecify.annotations.NullMarked
+package io.pika.testkit.oidc;
