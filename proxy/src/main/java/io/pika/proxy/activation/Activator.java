@@ -10,7 +10,6 @@ import io.pika.core.topology.TopologyChange;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Reply;
-import io.pika.proxy.routing.RouteErrors;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -291,6 +290,7 @@ public final class Activator {
 
   private static Reply.Err cannotWake(Table table, String cause) {
     return Reply
-        .error("CLUSTERDOWN table '" + table.name() + "' cannot wake: " + RouteErrors.causeFor(table, cause));
+        .error("CLUSTERDOWN table '" + table.name() + "' cannot wake: "
+            + FailureCauses.forClientsOf(table, cause));
   }
 }

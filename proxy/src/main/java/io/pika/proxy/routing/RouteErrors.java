@@ -2,10 +2,8 @@ package io.pika.proxy.routing;
 
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
-import io.pika.core.model.Tenant;
 import io.pika.proxy.activation.Activator;
 import io.pika.proxy.protocol.Reply;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What a client hears when its request reached no leader, or nobody knows whether it did. */
@@ -32,17 +30,7 @@ public final class RouteErrors {
   static final Reply.Err READ_FAILED = Reply.error(FAILED);
   static final Reply.Err WRITE_FAILED = Reply.error(FAILED + UNKNOWN);
 
-  private static final Pattern CLUSTER_TERMS = Pattern
-      .compile("\\bWAL\\b|\\bnodes? \\d|storage server|object store");
-
   private RouteErrors() {}
-
-  /** The cause of a failure as a table's clients are told it. A tenant can do nothing about the cluster's servers, and does not see them. */
-  public static String causeFor(@Nullable Table table, String cause) {
-    return table != null && table.tenant() != Tenant.DEFAULT_ID && CLUSTER_TERMS.matcher(cause).find()
-        ? "the table's storage is unavailable, and the cluster's operator can see why"
-        : cause;
-  }
 
   /** Why requests of this table are not sent any more; null: they are. */
   static Reply.@Nullable Err ofTable(@Nullable Table table) {

@@ -37,7 +37,7 @@ final class DocumentedCommandsTest {
   /** {@code pika server} passes unknown options to the server, which knows these. */
   private static final Set<String> SERVER_SWITCHES = Set.of("--new-admin-token", "--accept-log-damage",
       "--accept-restored-manager", "--discard-replicated-tables");
-  /** Its examples come from the help, where a remark follows the command after two spaces. */
+  /** Its examples come from the help. */
   private static final String CLI_REFERENCE = "docs/cli.md";
 
   private static final Pattern SPAN = Pattern.compile("(`+)((?:(?!\\n\\n).)+?)\\1", Pattern.DOTALL);
@@ -110,7 +110,7 @@ final class DocumentedCommandsTest {
 
   @Test
   void rejectsUnknownCommandsAndOptionsAndBadValues() {
-    for (String command : List.of("tabel", "table sett", "table set --read-consistency session",
+    for (String command : List.of("tabel", "table sett", "table set --read-consistence session",
         "table set NAME --replicas many", "token create --role king", "node drain gateway-1", "tabel --help",
         "import a --replace --skip-existing", "server node --confg a", "watch table lost", "bench nothing",
         "bench run --nothing", "backup create|make")) {
@@ -134,7 +134,7 @@ final class DocumentedCommandsTest {
         inBlock = !inBlock;
       } else if (inBlock) {
         start = command.isEmpty() ? i + 1 : start;
-        command.append(page.equals(CLI_REFERENCE) ? line.replaceFirst(" {2}.*", "") : line);
+        command.append(line);
         if (line.endsWith("\\")) {
           command.setCharAt(command.length() - 1, ' ');
         } else {

@@ -38,7 +38,7 @@ class NodeLayersTest {
       server.spi server.stats server.session server.socket
       server.auth server.local
       server.connection server.replica
-      server.handler
+      server.handler server.http
       server.peer server.routing
       server
       server.admin

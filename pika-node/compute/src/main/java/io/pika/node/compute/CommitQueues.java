@@ -5,8 +5,8 @@ import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.log.TableFrames;
+import io.pika.proxy.activation.FailureCauses;
 import io.pika.proxy.protocol.Reply;
-import io.pika.proxy.routing.RouteErrors;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -68,7 +68,7 @@ public final class CommitQueues implements Followers {
     CommitQueue queue = new CommitQueue(frames::endPosition, frames::unshippedBytes, frames::wakeReader,
         nanoTime, clock, timeout);
     queue.limitUncommitted(maxUncommittedBytes);
-    queue.wordCauses(cause -> RouteErrors.causeFor(known.apply(table), cause));
+    queue.wordCauses(cause -> FailureCauses.forClientsOf(known.apply(table), cause));
     Latest previous = tables.get(table);
     long from = previous != null && previous.queue.isSealed() ? previous.fromPosition : frames.endPosition();
     tables.put(table, new Latest(queue, from, walMembers / 2 + 1));

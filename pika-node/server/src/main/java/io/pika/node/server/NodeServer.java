@@ -26,8 +26,6 @@ import io.pika.node.engine.scan.RangeExecutor;
 import io.pika.node.gateway.ExpiryEventWakes;
 import io.pika.node.gateway.GatewayMetrics;
 import io.pika.node.gateway.discovery.ClusterView;
-import io.pika.node.gateway.http.ConsoleCommands;
-import io.pika.node.gateway.http.HttpApi;
 import io.pika.node.idle.TableActivity;
 import io.pika.node.isolation.WorkerShares;
 import io.pika.node.notification.event.CountedReads;
@@ -49,14 +47,11 @@ import io.pika.node.server.auth.TableUsers;
 import io.pika.node.server.connection.BlockingDispatcher;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.ClientConnections;
-import io.pika.node.server.connection.ClientProtocol;
-import io.pika.node.server.connection.ClientServer;
 import io.pika.node.server.connection.ClientTls;
 import io.pika.node.server.connection.Dispatcher;
 import io.pika.node.server.connection.EventLoopBatcher;
 import io.pika.node.server.connection.Observers;
 import io.pika.node.server.connection.OutputBudget;
-import io.pika.node.server.connection.RespProtocol;
 import io.pika.node.server.connection.ServerContext;
 import io.pika.node.server.connection.TableSwitches;
 import io.pika.node.server.connection.Transactions;
@@ -176,9 +171,7 @@ public final class NodeServer implements AutoCloseable {
   private final FollowerReads copyReads;
   private final ReplicaServer replicas;
   private final ServerContext context;
-  private final ClientServer clients;
-  private final HttpApi http;
-  private final ConsoleCommands console;
+  private final ClientPorts ports;
   private final LoadMeter load;
   private final Meters meters;
   /** One, unless the node has no store. */
@@ -241,10 +234,7 @@ public final class NodeServer implements AutoCloseable {
     this.keyCounts = new KeyCounts(new KeyCountRequests(parts, router)::send, parts.timer());
     this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock());
     this.context = context(settings, scripts);
-    this.clients = new ClientServer(parts.transport().group(), context,
-        settings.get(NodeSettings.TENANT_DOMAIN), admission.balancers);
-    this.http = new HttpApi(context.dispatcher()::admits, context.inputBudget(), parts.nanoTime());
-    this.console = new ConsoleCommands(this::accept, admission.login::enterForManager);
+    this.ports = new ClientPorts(parts, context, admission, this::accept);
     this.expiryWakes = new ExpiryEventWakes(parts.topology(), pubSub.subscriptions(),
         eventSettings::publishesExpiry, activator, parts.clock());
     this.load = new LoadMeter(statistics, parts.nanoTime());
@@ -402,7 +392,7 @@ public final class NodeServer implements AutoCloseable {
     change.removedTenants().forEach(tenant -> forget(Tenant.serverScope(tenant)));
     if (change.snapshot() || !change.tables().isEmpty() || !change.removedTables().isEmpty()
         || !change.tenants().isEmpty()) {
-      clients.checkSubscribers();
+      ports.server.checkSubscribers();
     }
   }
 
@@ -440,21 +430,13 @@ public final class NodeServer implements AutoCloseable {
 
   /** @param tls null: none */
   public InetSocketAddress listen(InetSocketAddress address, @Nullable ClientTls tls) throws IOException {
-    return listen(address, tls, new RespProtocol(admission.relays));
+    return ports.listen(address, tls, ports.resp);
   }
 
   /** Starts listening for clients of the HTTP API. */
   public InetSocketAddress listenForHttp(InetSocketAddress address, @Nullable ClientTls tls)
       throws IOException {
-    return listen(address, tls, http);
-  }
-
-  private InetSocketAddress listen(InetSocketAddress address, @Nullable ClientTls tls,
-      ClientProtocol protocol)
-      throws IOException {
-    return clients.listen(address, tls, protocol, parts.transport().serverSocket(),
-        parts.settings().get(NodeSettings.TCP_BACKLOG),
-        () -> parts.settings().get(NodeSettings.TCP_KEEPALIVE), this::accept);
+    return ports.listen(address, tls, ports.http);
   }
 
   ClientConnection accept(Channel channel) {
@@ -466,7 +448,7 @@ public final class NodeServer implements AutoCloseable {
 
   public void start() {
     crossSlot.start();
-    clients.keepSweeping(parts.timer(), () -> {
+    ports.server.keepSweeping(parts.timer(), () -> {
       parts.engine().store().ifPresent(this::closeUnreadSnapshots);
       observers.tick();
       expiryWakes.tick();
@@ -562,13 +544,13 @@ public final class NodeServer implements AutoCloseable {
     return registry -> {
       new GatewayMetrics(activator, router.stats()).bindTo(registry);
       expiryWakes.bindTo(registry);
-      http.bindTo(registry);
+      ports.http.bindTo(registry);
     };
   }
 
   /** What people can ask. */
   public Questions questions() {
-    return new NodeDiagnostics(slowLog, parts.engine(), console::run);
+    return new NodeDiagnostics(slowLog, parts.engine(), ports.console::run);
   }
 
   private void tell(Notification announcement) {
@@ -603,12 +585,7 @@ public final class NodeServer implements AutoCloseable {
   /** Answers what is under way, for a bounded time, and disconnects all clients. */
   @Override
   public void close() {
-    try {
-      clients.stop(STOP_PATIENCE);
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-    }
-    console.close();
+    ports.stop(STOP_PATIENCE);
     evictors.forEach(Evictor::close);
     sync.close();
     crossSlot.close();

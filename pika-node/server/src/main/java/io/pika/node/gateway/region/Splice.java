@@ -10,7 +10,6 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
-import io.pika.node.server.socket.Translator;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 

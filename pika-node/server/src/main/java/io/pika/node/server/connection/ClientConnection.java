@@ -555,11 +555,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     return batchTable;
   }
 
-  /** The same in the topology of this moment. */
-  public @Nullable Table currentTable() {
-    return topology.table(session.table());
-  }
-
   ClientFastPath streaks() {
     return streaks;
   }

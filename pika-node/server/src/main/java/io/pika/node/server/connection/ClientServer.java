@@ -12,10 +12,10 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.util.internal.PlatformDependent;
 import io.pika.node.gateway.region.Splice;
+import io.pika.node.gateway.region.Translator;
 import io.pika.node.server.session.Addresses;
 import io.pika.node.server.socket.ProxyProtocol;
 import io.pika.node.server.socket.ReadBuffers;
-import io.pika.node.server.socket.Translator;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.Probes;
 import java.io.IOException;
@@ -61,7 +61,7 @@ public final class ClientServer {
    * @param keepAliveSeconds asked for each connection; 0: no probes
    * @throws IOException the address cannot be listened on
    */
-  public InetSocketAddress listen(InetSocketAddress address, @Nullable ClientTls tls, ClientProtocol protocol,
+  public InetSocketAddress listen(InetSocketAddress address, @Nullable ClientTls tls, Protocol protocol,
       Class<? extends ServerSocketChannel> channelType, int backlog,
       IntSupplier keepAliveSeconds, Function<Channel, ClientConnection> connections) throws IOException {
     ServerBootstrap bootstrap = new ServerBootstrap().group(loops).channel(channelType)
@@ -83,7 +83,7 @@ public final class ClientServer {
     return (InetSocketAddress) bound.channel().localAddress();
   }
 
-  private void serve(Channel channel, @Nullable ClientTls tls, ClientProtocol protocol,
+  private void serve(Channel channel, @Nullable ClientTls tls, Protocol protocol,
       IntSupplier keepAliveSeconds,
       Function<Channel, ClientConnection> connections) {
     if (!context.connections().guard().accepts(Addresses.source(ProxyProtocol.clientAddress(channel)))) {
@@ -186,5 +186,14 @@ public final class ClientServer {
       TimeUnit.MILLISECONDS.sleep(10);
     }
     context.connections().all().forEach(ClientConnection::cut);
+  }
+
+  /** What the clients of a port speak. */
+  public interface Protocol {
+    /** Adds the handlers between TLS and the connection, which reads and writes RESP. */
+    void addHandlers(ClientConnection client);
+
+    /** What a client is sent before it is turned away. */
+    String refusal(String error);
   }
 }

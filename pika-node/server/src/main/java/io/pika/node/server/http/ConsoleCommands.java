@@ -1,4 +1,4 @@
-package io.pika.node.gateway.http;
+package io.pika.node.server.http;
 
 import com.google.protobuf.ByteString;
 import io.netty.bootstrap.Bootstrap;

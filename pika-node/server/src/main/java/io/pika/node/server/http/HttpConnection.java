@@ -1,4 +1,4 @@
-package io.pika.node.gateway.http;
+package io.pika.node.server.http;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -23,9 +23,9 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.ReferenceCountUtil;
+import io.pika.node.gateway.region.Translator;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.socket.InputBudget;
-import io.pika.node.server.socket.Translator;
 import io.pika.proxy.protocol.Request;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -82,7 +82,7 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
   public void handlerAdded(ChannelHandlerContext added) {
     context = added;
     client = new RespClient(added, this::unrequested);
-    login = new TokenLogin(connection, client, api.admits());
+    login = new TokenLogin(connection, client, api.admits(), api.topology());
   }
 
   private void enter(State next) {

@@ -1,4 +1,4 @@
-package io.pika.node.gateway.http;
+package io.pika.node.server.http;
 
 import io.pika.proxy.protocol.Request;
 import java.util.ArrayList;

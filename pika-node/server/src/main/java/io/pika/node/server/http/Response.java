@@ -1,4 +1,4 @@
-package io.pika.node.gateway.http;
+package io.pika.node.server.http;
 
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;

@@ -1,9 +1,10 @@
-package io.pika.node.gateway.http;
+package io.pika.node.server.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.ReadConsistency;
 import io.pika.core.model.Table;
+import io.pika.core.topology.Topology;
 import io.pika.node.acl.User;
 import io.pika.node.gateway.region.Splice;
 import io.pika.node.server.connection.ClientConnection;
@@ -23,15 +24,17 @@ final class TokenLogin {
   private final ClientConnection connection;
   private final RespClient client;
   private final Predicate<Session> admits;
+  private final Topology topology;
   private @Nullable Bytes current;
   /** The definition of the ACL user that accepted the token. A Redis connection outlives its password, but a token must not. */
   private @Nullable User acceptedBy;
   private boolean isNew = true;
 
-  TokenLogin(ClientConnection connection, RespClient client, Predicate<Session> admits) {
+  TokenLogin(ClientConnection connection, RespClient client, Predicate<Session> admits, Topology topology) {
     this.connection = connection;
     this.client = client;
     this.admits = admits;
+    this.topology = topology;
   }
 
   /** @param done gets null on success, and at once if the session has this token */
@@ -88,7 +91,7 @@ final class TokenLogin {
 
   /** An application's requests use many connections, so a session's guarantee would not let it read its own writes. */
   private void chooseConsistency() {
-    Table table = connection.currentTable();
+    Table table = topology.table(connection.session().table());
     connection.session().readConsistency(
         table == null || table.readConsistency() == ReadConsistency.SESSION ? ReadConsistency.STRONG : null);
   }

@@ -1,4 +1,4 @@
-package io.pika.node.gateway.http;
+package io.pika.node.server.http;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -9,8 +9,9 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.pika.core.topology.Topology;
 import io.pika.node.server.connection.ClientConnection;
-import io.pika.node.server.connection.ClientProtocol;
+import io.pika.node.server.connection.ClientServer;
 import io.pika.node.server.session.Session;
 import io.pika.node.server.socket.InputBudget;
 import java.util.Map;
@@ -19,11 +20,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /** What the connections of a node's HTTP API share. Thread-safe. */
-public final class HttpApi implements ClientProtocol, MeterBinder {
+public final class HttpApi implements ClientServer.Protocol, MeterBinder {
   private static final int MAX_HEAD_PART_BYTES = 16 << 10;
   private static final int HEAP_SHARE_OF_RESULTS = 16;
 
   private final Predicate<Session> admits;
+  private final Topology topology;
   private final InputBudget budget;
   private final LongSupplier nanoTime;
   private final IdempotentResults results;
@@ -34,8 +36,9 @@ public final class HttpApi implements ClientProtocol, MeterBinder {
   private final LongAdder connections = new LongAdder();
 
   /** @param admits whether a session may still use its table */
-  public HttpApi(Predicate<Session> admits, InputBudget budget, LongSupplier nanoTime) {
+  public HttpApi(Predicate<Session> admits, Topology topology, InputBudget budget, LongSupplier nanoTime) {
     this.admits = admits;
+    this.topology = topology;
     this.budget = budget;
     this.nanoTime = nanoTime;
     this.results = new IdempotentResults(Runtime.getRuntime().maxMemory() / HEAP_SHARE_OF_RESULTS, nanoTime);
@@ -67,6 +70,10 @@ public final class HttpApi implements ClientProtocol, MeterBinder {
 
   Predicate<Session> admits() {
     return admits;
+  }
+
+  Topology topology() {
+    return topology;
   }
 
   InputBudget budget() {

@@ -1,4 +1,4 @@
-package io.pika.node.gateway.http;
+package io.pika.node.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

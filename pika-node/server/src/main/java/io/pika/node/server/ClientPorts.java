@@ -1,0 +1,70 @@
+package io.pika.node.server;
+
+import io.netty.channel.Channel;
+import io.pika.node.gateway.region.Relays;
+import io.pika.node.server.connection.ClientConnection;
+import io.pika.node.server.connection.ClientServer;
+import io.pika.node.server.connection.ClientTls;
+import io.pika.node.server.connection.ServerContext;
+import io.pika.node.server.http.ConsoleCommands;
+import io.pika.node.server.http.HttpApi;
+import io.pika.node.server.spi.ServerParts;
+import io.pika.node.settings.NodeSettings;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The ways in which commands reach a node: RESP, the HTTP API, and the console through the manager. */
+final class ClientPorts {
+  final ClientServer server;
+  final ClientServer.Protocol resp;
+  final HttpApi http;
+  final ConsoleCommands console;
+
+  private final ServerParts parts;
+  private final Function<Channel, ClientConnection> accept;
+
+  /** Redis clients may also arrive through the gateway of another region. */
+  private record Resp(Relays relays) implements ClientServer.Protocol {
+    @Override
+    public void addHandlers(ClientConnection client) {
+      relays.accept(client.channel(), client.session()::relayedFor);
+    }
+
+    @Override
+    public String refusal(String error) {
+      return "-" + error + "\r\n";
+    }
+  }
+
+  ClientPorts(ServerParts parts, ServerContext context, ClientAccess admission,
+      Function<Channel, ClientConnection> accept) {
+    this.parts = parts;
+    this.accept = accept;
+    this.server = new ClientServer(parts.transport().group(), context,
+        parts.settings().get(NodeSettings.TENANT_DOMAIN),
+        admission.balancers);
+    this.resp = new Resp(admission.relays);
+    this.http = new HttpApi(context.dispatcher()::admits, parts.topology(), context.inputBudget(),
+        parts.nanoTime());
+    this.console = new ConsoleCommands(accept, admission.login::enterForManager);
+  }
+
+  InetSocketAddress listen(InetSocketAddress address, @Nullable ClientTls tls, ClientServer.Protocol protocol)
+      throws IOException {
+    return server.listen(address, tls, protocol, parts.transport().serverSocket(),
+        parts.settings().get(NodeSettings.TCP_BACKLOG),
+        () -> parts.settings().get(NodeSettings.TCP_KEEPALIVE), accept);
+  }
+
+  void stop(Duration patience) {
+    try {
+      server.stop(patience);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+    console.close();
+  }
+}
