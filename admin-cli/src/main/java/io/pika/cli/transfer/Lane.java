@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
@@ -34,7 +33,6 @@ final class Lane implements AutoCloseable {
   private static final byte[] MULTI = word("MULTI");
   private static final byte[] EXEC = word("EXEC");
   private static final byte[] LLEN = word("LLEN");
-  private static final byte[] XCLAIM = word("XCLAIM");
   private static final byte[] UNLINK = word("UNLINK");
 
   private final RedisAddress table;
@@ -189,11 +187,9 @@ final class Lane implements AutoCloseable {
   }
 
   /** The step's reply; of several commands the first error, or the last reply. */
-  private RedisReply outcome(RedisConnection open, Step step) throws IOException {
+  private static RedisReply outcome(RedisConnection open, Step step) throws IOException {
     if (!step.isTransaction()) {
-      RedisReply reply = open.read();
-      countLostClaims(step, List.of(reply));
-      return reply;
+      return open.read();
     }
     RedisReply bad = null;
     for (int i = 0; i <= step.commands().size(); i++) {
@@ -202,20 +198,9 @@ final class Lane implements AutoCloseable {
     }
     RedisReply done = open.read();
     if (done instanceof Items(List<RedisReply> replies)) {
-      countLostClaims(step, replies);
       return replies.stream().filter(RedisReply::isError).findFirst().orElse(replies.getLast());
     }
     return bad == null ? done : bad;
-  }
-
-  /** XCLAIM cannot create a pending entry whose message is gone, and answers with an empty array. */
-  private void countLostClaims(Step step, List<RedisReply> replies) throws RedisTrouble {
-    for (int i = 0; i < replies.size(); i++) {
-      if (replies.get(i) instanceof Items(List<RedisReply> claimed) && claimed.isEmpty()
-          && Arrays.equals(step.commands().get(i)[0], XCLAIM)) {
-        tally.leftOut("pending entries of deleted stream messages", 1, Tally.shown(step.key().name()));
-      }
-    }
   }
 
   /** What was written of a key that cannot be written as a whole. */

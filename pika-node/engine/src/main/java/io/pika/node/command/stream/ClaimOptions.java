@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What follows the ids in XCLAIM: {@code [IDLE ms] [TIME ms] [RETRYCOUNT n] [FORCE] [JUSTID] [LASTID id]}. */
+/** What follows the ids in XCLAIM: {@code [IDLE ms] [TIME ms] [RETRYCOUNT n] [FORCE] [JUSTID] [LASTID id] [KEEPREF]}. */
 final class ClaimOptions {
   private static final Reply.Err IDLE = Reply.error("ERR Invalid IDLE option argument for XCLAIM");
   private static final Reply.Err TIME = Reply.error("ERR Invalid TIME option argument for XCLAIM");
@@ -23,6 +23,7 @@ final class ClaimOptions {
     Long deliveries = null;
     boolean force = false;
     boolean justId = false;
+    boolean keepRef = false;
     StreamId lastId = StreamId.ZERO;
     byte[] option = first;
     while (option != null) {
@@ -31,6 +32,8 @@ final class ClaimOptions {
         force = true;
       } else if (name.equals("JUSTID")) {
         justId = true;
+      } else if (name.equals("KEEPREF")) {
+        keepRef = true;
       } else if (args.hasNext() && name.equals("IDLE")) {
         deliveredMs = nowMs - args.takeLong(IDLE);
       } else if (args.hasNext() && name.equals("TIME")) {
@@ -45,6 +48,6 @@ final class ClaimOptions {
       option = args.hasNext() ? args.takeBytes() : null;
     }
     Long counted = deliveries == null || deliveries < 0 ? null : deliveries;
-    return new StreamClaim(minIdleMs, deliveredMs, counted, force, justId, lastId);
+    return new StreamClaim(minIdleMs, deliveredMs, counted, force, justId, keepRef, lastId);
   }
 }

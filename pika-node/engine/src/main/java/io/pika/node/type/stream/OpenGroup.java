@@ -392,6 +392,9 @@ public final class OpenGroup {
     for (StreamId id : ids) {
       StreamEntry entry = stream.entry(id);
       Pending before = pending(id);
+      if (entry == null && claim.keepRef() && !id.isAfter(stream.lastId())) {
+        entry = new StreamEntry(id, null);
+      }
       if (entry == null) {
         if (before != null) {
           release(id, before);

@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
  * @param deliveries their count from then on; null: one more, or with {@code justId} the same
  * @param force also entries that are pending for nobody
  * @param justId the caller wants no fields: not a delivery
+ * @param keepRef an entry that is no longer in the stream can be claimed too, instead of being forgotten
  * @param lastId the group has read up to there at least
  */
 public record StreamClaim(long minIdleMs, @Nullable Long deliveredMs, @Nullable Long deliveries,
     boolean force,
-    boolean justId, StreamId lastId) {
+    boolean justId, boolean keepRef, StreamId lastId) {
 
   long deliveredMs(long nowMs) {
     return deliveredMs == null || deliveredMs < 0 || deliveredMs > nowMs ? nowMs : deliveredMs;

@@ -24,6 +24,16 @@ class StreamCommandsTest {
       CommandHandlers.create(new Limits(() -> 1 << 20, 64 << 20), new Random(1)));
 
   @Test
+  void keepRefClaimsADeletedMessage() {
+    run("XADD gone 1-1 a b");
+    run("XGROUP CREATE gone g $");
+    run("XDEL gone 1-1");
+    assertThat(run("XCLAIM gone g c 0 1-1 FORCE JUSTID")).isEqualTo(Reply.EMPTY_ARRAY);
+    assertThat(run("XCLAIM gone g c 0 1-1 9-9 FORCE JUSTID KEEPREF")).isEqualTo(Reply.array(Reply.bulk("1-1")));
+    assertThat(run("XACK gone g 1-1 9-9")).isEqualTo(Reply.of(1));
+  }
+
+  @Test
   void aReadThatMayNotWaitAnswersWithWhatIsThere() {
     assertThat(run("XREAD BLOCK 0 STREAMS s 0")).isEqualTo(Reply.NULL_ARRAY);
     run("XADD s 1-1 f v");

@@ -73,7 +73,7 @@ class StreamPropertyTest {
       case 5, 6 -> group.acknowledge(ids(stream));
       case 7 -> group.claim(consumer, ids(stream),
           new StreamClaim(random.nextInt(50), null, null, random.nextBoolean(), random.nextBoolean(),
-              StreamId.ZERO),
+              random.nextBoolean(), StreamId.ZERO),
           entry -> {});
       case 8 ->
         group.claimIdle(consumer, new AutoClaim(StreamId.ZERO, random.nextInt(50), 2, random.nextBoolean()),
