@@ -122,7 +122,8 @@ class ImportSourcesIT {
       send(redis, "ACL SETUSER default -dump -function");
       assertThat(table.run(1, url(redis), "--scan", "--replace", "--verify", "0"))
           .contains("left out 1 function library");
-      assertThat(table.contents()).as("with the pending entry of the deleted message").isEqualTo(contents(redis));
+      assertThat(table.contents()).as("with the pending entry of the deleted message")
+          .isEqualTo(contents(redis));
     }
   }
 
