@@ -99,7 +99,11 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
 
   @Override
   public void channelRead(ChannelHandlerContext unused, Object message) {
-    if (state == State.CLOSING || (pipelined.isEmpty() && state.compareTo(State.BODY) <= 0)) {
+    if (!pipelined.isEmpty()) {
+      // Input may be dropped only behind a running request, or a body could lose its middle.
+      takePipelined();
+    }
+    if (state == State.CLOSING || state.compareTo(State.BODY) <= 0) {
       take((HttpObject) message);
     } else if (isLast || pipelined.size() == MAX_PIPELINED_PARTS) {
       // Clients repeat the pipelined requests that a closed connection has not answered.
@@ -298,7 +302,8 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
       return;
     }
     HttpRequest head = exchange == null ? null : exchange.head();
-    isLast |= head == null || !HttpUtil.isKeepAlive(head);
+    // The dispatcher holds back commands while responses are unread. Preflights, refusals and replays would pile up.
+    isLast |= head == null || !HttpUtil.isKeepAlive(head) || !context.channel().isWritable();
     FullHttpResponse encoded = response
         .encode(head == null || head.headers().contains(HttpHeaderNames.ORIGIN));
     HttpUtil.setKeepAlive(encoded.headers(), head == null ? HttpVersion.HTTP_1_1 : head.protocolVersion(),

@@ -1,6 +1,7 @@
 package io.pika.node.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pika.core.bytes.Bytes;
@@ -12,7 +13,9 @@ import io.pika.node.log.FsyncMode;
 import io.pika.node.server.ServedNode;
 import io.pika.testkit.wire.HttpSocket;
 import io.pika.testkit.wire.RespConnection;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -169,6 +172,27 @@ class HttpApiTest {
     }
     http.send(HttpSocket.post(TOKEN, "/incr/n", "")).shutdownOutput();
     assertThat(http.readToEnd()).endsWith("{\"result\":51}");
+  }
+
+  @Test
+  void unreadResponsesEndTheConnectionInsteadOfPilingUp() {
+    // Far more than the sockets' buffers hold, and without a token.
+    assertThatThrownBy(() -> {
+      http.send("OPTIONS / HTTP/1.1\r\n\r\n".repeat(2_000_000));
+      for (int n = 0; n < 200_000; n++) {
+        assertThat(http.read().status()).isEqualTo(204);
+      }
+    }).isInstanceOfAny(EOFException.class, SocketException.class);
+    assertThat(node.server.statistics().connectionsCut.sum()).as("cut at a memory limit").isZero();
+  }
+
+  @Test
+  void pipelinedCommandsWaitForASlowReader() throws IOException {
+    call("/set/k", "v".repeat(4 << 20));
+    http.send(HttpSocket.post(TOKEN, "/get/k", "").repeat(8));
+    for (int n = 0; n < 8; n++) {
+      assertThat(http.read().body().length()).isGreaterThan(4 << 20);
+    }
   }
 
   @Test
