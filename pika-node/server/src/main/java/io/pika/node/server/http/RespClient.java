@@ -1,6 +1,7 @@
 package io.pika.node.server.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.pika.proxy.protocol.Request;
 import java.util.ArrayList;
@@ -9,6 +10,9 @@ import java.util.function.Consumer;
 
 /** Feeds requests to the next handler as if a client had sent them, and collects what that handler writes. On the channel's event loop. */
 final class RespClient {
+  /** Up to this size, an array costs less than a pooled buffer. */
+  private static final int MAX_UNPOOLED_BYTES = 1024;
+
   private final ChannelHandlerContext context;
   private final Consumer<byte[]> unrequested;
   private final ReplySplitter splitter = new ReplySplitter();
@@ -45,7 +49,9 @@ final class RespClient {
     for (Request request : requests) {
       length += request.rawLength();
     }
-    ByteBuf bytes = context.alloc().directBuffer(length);
+    ByteBuf bytes = length <= MAX_UNPOOLED_BYTES
+        ? Unpooled.buffer(length)
+        : context.alloc().directBuffer(length);
     for (Request request : requests) {
       ByteBuf raw = request.raw();
       bytes.writeBytes(raw, raw.readerIndex(), raw.readableBytes());

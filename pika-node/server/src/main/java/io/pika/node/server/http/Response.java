@@ -4,6 +4,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
@@ -37,10 +38,11 @@ record Response(HttpResponseStatus status, AsciiString type, Bytes body) {
   /** @param forBrowser false if the request is known to have no {@code Origin}, which saves two headers */
   FullHttpResponse encode(boolean forBrowser) {
     FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status,
-        Unpooled.wrappedBuffer(body.array()), HEADERS, HEADERS);
+        Unpooled.wrappedBuffer(body.array()), HEADERS.newHeaders(), EmptyHttpHeaders.INSTANCE);
     // Reads are consistent without the sync token, but clients expect a new one after each write.
-    HttpHeaders headers = common(response, type).addInt(HttpHeaderNames.CONTENT_LENGTH, body.size())
-        .add(SYNC_TOKEN, Long.toHexString(ThreadLocalRandom.current().nextLong()));
+    HttpHeaders headers = common(response, type)
+        .add(HttpHeaderNames.CONTENT_LENGTH, AsciiString.of(Integer.toString(body.size())))
+        .add(SYNC_TOKEN, AsciiString.of(Long.toHexString(ThreadLocalRandom.current().nextLong())));
     if (forBrowser) {
       headers.add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, ANY)
           .add(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, SYNC_TOKEN);
