@@ -51,6 +51,8 @@ export function TablePage({ name, view }: { name: string; view: string }) {
   const asked = useAsked(() => api.one(name), [name], LOOK_MS);
   // After a swap, one of the two may still describe the name's previous table. Only the lineage can be absent from the other.
   const table = asked.value && { ...asked.value, ...known, lineage: (known ?? asked.value).lineage };
+  // The data browser needs no details, so its first page does not wait for them.
+  const shown = table ?? (view === 'data' ? known : undefined);
   const own = useOwnTenant();
   const seesData = may(useStore(who)?.role ?? 'viewer', 'operator');
   const tenant = table && !own && tenantOf(table);
@@ -61,7 +63,7 @@ export function TablePage({ name, view }: { name: string; view: string }) {
       <nav class="tabs" aria-label={t('table.views')}>
         {VIEWS.filter((each) => !['restore', 'branches', 'scaling'].includes(each.view) || table?.serverless).filter((each) => seesData || !['data', 'cli'].includes(each.view)).map((each) => <Link key={each.view} to={to.table(name, each.view)} aria-current={each.view === view ? 'page' : undefined}>{t((own || table?.serverless) && each.view === 'slots' ? 'overview' : each.title)}</Link>)}
       </nav>
-      {!table ? <Answer asked={asked}>{() => null}</Answer> : viewOf(table, view, own)}
+      {!shown ? <Answer asked={asked}>{() => null}</Answer> : viewOf(shown, view, own)}
     </Page>
   );
 }
