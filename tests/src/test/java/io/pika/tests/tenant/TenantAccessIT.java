@@ -107,6 +107,8 @@ class TenantAccessIT {
       } finally {
         done.set(true);
       }
+      // The matrix's last SWAPDB leaves db0 suspended, and a move may still be waiting for it.
+      TenantCluster.eventually(() -> call(client, "GET wakes"));
       moves.get();
     }
     matrix.assertAll();
