@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A stream as commands, those that Redis writes when it rewrites its log. No command can say when a consumer was last seen,
@@ -25,8 +24,6 @@ final class StreamWrites implements StreamDump.Sink {
   private final LongConsumer account;
   private final List<byte[][]> commands = new ArrayList<>();
   private long entries;
-  private @Nullable Id firstEntry;
-  private Id largestDeleted = Id.ZERO;
   private byte[] group = {};
   private byte[] consumer = {};
   private PendingList pending = new PendingList();
@@ -52,13 +49,12 @@ final class StreamWrites implements StreamDump.Sink {
   public void entry(Entry entry) {
     List<byte[]> words = new ArrayList<>(List.of(ascii("XADD"), KEY, text(entry.id())));
     words.addAll(entry.fieldsAndValues());
-    firstEntry = entries++ == 0 ? entry.id() : firstEntry;
+    entries++;
     add(words);
   }
 
   @Override
   public void facts(Facts facts) {
-    largestDeleted = facts.largestDeleted();
     if (entries == 0) {
       // A stream without entries is one whose only entry went at once.
       Id any = facts.last().equals(Id.ZERO) ? new Id(0, 1) : facts.last();
@@ -93,14 +89,10 @@ final class StreamWrites implements StreamDump.Sink {
     if (at < 0) {
       return false;
     }
-    List<byte[]> words = new ArrayList<>(List.of(ascii("XCLAIM"), KEY, group, consumer, ascii("0"), text(id),
-        ascii("TIME"), number(pending.deliveredAtMs[at]), ascii("RETRYCOUNT"), number(pending.deliveries[at]),
-        ascii("FORCE"), ascii("JUSTID")));
-    // Only where the message may be gone, because older nodes refuse the option.
-    if (firstEntry == null || id.compareTo(firstEntry) < 0 || id.compareTo(largestDeleted) <= 0) {
-      words.add(ascii("KEEPREF"));
-    }
-    add(words);
+    // The message may be gone, and before version 7 Redis keeps no record of deletions.
+    add(List.of(ascii("XCLAIM"), KEY, group, consumer, ascii("0"), text(id), ascii("TIME"),
+        number(pending.deliveredAtMs[at]), ascii("RETRYCOUNT"), number(pending.deliveries[at]),
+        ascii("FORCE"), ascii("JUSTID"), ascii("KEEPREF")));
     return true;
   }
 

@@ -112,6 +112,9 @@ class ImportSourcesIT {
     try (RedisServer redis = redis("source"); RespConnection client = redis.connect()) {
       client.call("FUNCTION", "LOAD",
           "#!lua name=lib\nredis.register_function('seven', function() return 7 end)");
+      // The stream's counters need not show a deletion: Redis 6 has none, and XSETID can lower them.
+      send(redis, "XADD t 1-1 a b", "XADD t 2-1 a b", "XGROUP CREATE t g 0",
+          "XREADGROUP GROUP g c STREAMS t >", "XDEL t 2-1", "XSETID t 2-1 MAXDELETEDID 0-1", "XSETID t 1-1");
       send(redis, "XADD s 1-1 a b", "XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >", "XDEL s 1-1",
           "SELECT 1", "MSET a 1 b 2");
       assertThat(table.run(0, url(redis), "--scan")).contains("2 keys of database 1 left out");

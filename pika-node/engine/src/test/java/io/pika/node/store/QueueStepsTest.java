@@ -8,6 +8,7 @@ import io.pika.node.type.ElementRun;
 import io.pika.node.type.Presence;
 import io.pika.node.type.Slice;
 import io.pika.node.type.stream.NewStreamId;
+import io.pika.node.type.stream.AutoClaim;
 import io.pika.node.type.stream.OpenGroup;
 import io.pika.node.type.stream.OpenStream;
 import io.pika.node.type.stream.StreamId;
@@ -107,7 +108,7 @@ class QueueStepsTest {
       deliver(keys);
       group(keys).pendingEdges();
       group(keys).acknowledge(List.of(new StreamId(i + 2, 0)));
-      group(keys).claimIdle(KEY, new OpenGroup.AutoClaim(StreamId.ZERO, 1_000_000, 10, false), _ -> {},
+      group(keys).claimIdle(KEY, new AutoClaim(StreamId.ZERO, 1_000_000, 10, false), _ -> {},
           _ -> {});
       stream(keys).delete(List.of(new StreamId(i + 2, 0)));
       stream(keys).last();

@@ -4,7 +4,7 @@ import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.command.reply.ReplyItems;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.stream.OpenGroup;
-import io.pika.node.type.stream.OpenGroup.AutoClaim;
+import io.pika.node.type.stream.AutoClaim;
 import io.pika.node.type.stream.PendingQuery;
 import io.pika.node.type.stream.OpenStream;
 import io.pika.node.type.stream.StreamClaim;

@@ -392,7 +392,7 @@ public final class OpenGroup {
     for (StreamId id : ids) {
       StreamEntry entry = stream.entry(id);
       Pending before = pending(id);
-      if (entry == null && claim.keepRef() && !id.isAfter(stream.lastId())) {
+      if (entry == null && claim.keepRef()) {
         entry = new StreamEntry(id, null);
       }
       if (entry == null) {
@@ -407,15 +407,6 @@ public final class OpenGroup {
     }
     save();
   }
-
-  /**
-   * Which entries XAUTOCLAIM takes over.
-   *
-   * @param from inclusive
-   * @param count of entries to answer with, at most
-   * @param justId the caller wants no fields: not a delivery
-   */
-  public record AutoClaim(StreamId from, long minIdleMs, long count, boolean justId) {}
 
   /**
    * Takes idle entries over for a consumer, from an id on.

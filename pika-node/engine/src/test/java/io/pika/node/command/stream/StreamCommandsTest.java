@@ -30,8 +30,8 @@ class StreamCommandsTest {
     run("XDEL gone 1-1");
     assertThat(run("XCLAIM gone g c 0 1-1 FORCE JUSTID")).isEqualTo(Reply.EMPTY_ARRAY);
     assertThat(run("XCLAIM gone g c 0 1-1 9-9 FORCE JUSTID KEEPREF"))
-        .isEqualTo(Reply.array(Reply.bulk("1-1")));
-    assertThat(run("XACK gone g 1-1 9-9")).isEqualTo(Reply.of(1));
+        .isEqualTo(Reply.array(Reply.bulk("1-1"), Reply.bulk("9-9")));
+    assertThat(run("XACK gone g 1-1 9-9")).isEqualTo(Reply.of(2));
   }
 
   @Test

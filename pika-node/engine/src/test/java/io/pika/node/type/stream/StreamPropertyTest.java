@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
 import io.pika.node.type.InMemoryKeySpace;
-import io.pika.node.type.stream.OpenGroup.AutoClaim;
 import io.pika.node.type.stream.OpenGroup.Delivery;
 import java.util.ArrayList;
 import java.util.Collections;
