@@ -5,7 +5,6 @@ import static io.pika.tests.tenant.TenantCluster.eventually;
 import static io.pika.tests.tenant.TenantCluster.words;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.testkit.differential.Piece;
 import io.pika.testkit.differential.Call;
 import io.pika.testkit.differential.Compatibility;
 import io.pika.testkit.differential.Differential;
@@ -13,6 +12,7 @@ import io.pika.testkit.differential.Differential.Difference;
 import io.pika.testkit.differential.Grammar;
 import io.pika.testkit.differential.Grammars;
 import io.pika.testkit.differential.Payloads;
+import io.pika.testkit.differential.Piece;
 import io.pika.testkit.differential.RespTarget;
 import io.pika.testkit.differential.Target;
 import io.pika.testkit.differential.Vocabulary;
@@ -233,7 +233,7 @@ class SharedDatabasesIT {
         Grammar.rule("COPY", 12, words.key(), words.key(), Piece.word("DB"), index,
             Piece.maybe(50, Piece.word("REPLACE"))),
         Grammar.rule("SWAPDB", 1, index, index), Grammar.rule("DBSIZE", 2)), index);
-    try (RedisServer redis = RedisServer.start(directory, "proto-max-bulk-len", Integer.toString(32 << 20));
+    try (RedisServer redis = RedisServer.start(directory, "proto-max-bulk-len", "64mb");
         Target judge = new Selecting(new RespTarget("127.0.0.1", redis.port()));
         Target tested = new Selecting(new RespTarget("127.0.0.1", second.clientPort(),
             Call.of("AUTH", "random", TenantCluster.password("random"))))) {
