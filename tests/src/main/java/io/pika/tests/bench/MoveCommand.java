@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         "", "Examples:",
         "  ./pika bench move                              1 GB in values of 1 KB",
         "  ./pika bench move --megabytes 5120             5 GB; takes a while, and as much memory for redis-server",
-        "  ./pika bench move --megabytes 300 --skip-redis --set repl-copy-latency=0ms"})
+        "  ./pika bench move --megabytes 300 --skip-redis --set background-latency=0ms"})
 final class MoveCommand extends MeasuringCommand {
   private static final Duration BEFORE = Duration.ofSeconds(5);
 
@@ -44,6 +44,14 @@ final class MoveCommand extends MeasuringCommand {
 
   @Option(names = "--build", paramLabel = "BUILD", description = "Measure this git revision or built checkout instead of the current code.") private String build = "";
 
+  @Option(names = "--baseline", paramLabel = "BUILD", description = "Also measure this git revision or built checkout.") private String baseline = "";
+
+  @Option(names = "--after", paramLabel = "SECONDS", defaultValue = "60", description = "How long to measure after the move. Default: ${DEFAULT-VALUE}.") private int after;
+
+  @Option(names = "--flood", paramLabel = "N", defaultValue = "0", description = "Saturate the machine with this many additional, pipelined connections. Needs --skip-redis.") private int flood;
+
+  @Option(names = "--timeline", description = "Print the latency of every second.") private boolean timeline;
+
   MoveCommand(Surroundings surroundings) {
     super(surroundings);
   }
@@ -56,16 +64,22 @@ final class MoveCommand extends MeasuringCommand {
         "that are more than 99999999 keys: choose larger values");
     check(clients >= 1 && clients <= 1000, "--clients must be from 1 to 1000");
     check(rate >= 1 && rate <= 1_000_000, "--rate must be from 1 to 1000000");
-    MovePlan plan = new MovePlan(megabytes, valueBytes, clients, rate, BEFORE);
+    check(after >= 1 && after <= 3600, "--after must be from 1 to 3600");
+    check(flood >= 0 && flood <= 1000, "--flood must be from 0 to 1000");
+    check(flood == 0 || skipRedis, "--flood needs --skip-redis, because its connections follow no redirects");
+    MovePlan plan = new MovePlan(megabytes, valueBytes, clients, rate, BEFORE, Duration.ofSeconds(after),
+        flood);
     List<String> facts = new ArrayList<>(Machine.facts());
     facts.add(
         String.format(Locale.ROOT, "%,d keys with values of %,d bytes; %d clients, %,d requests a second%s",
             plan.keys(), valueBytes, clients, rate, settings.isEmpty() ? "" : "; " + settings));
     List<Moving.Findings> found = new ArrayList<>();
-    found.add(ours(plan));
+    found.add(ours("Pika", build, plan));
+    surroundings.err().println(MovePage.row(found.getFirst()));
+    if (!baseline.isEmpty()) {
+      found.add(ours(baseline, baseline, plan));
+    }
     if (!skipRedis) {
-      // The other half takes minutes, too.
-      surroundings.err().println(MovePage.row(found.getFirst()));
       found.add(theirs(plan));
     }
     surroundings.out().print(MovePage.of(facts, found));
@@ -73,15 +87,26 @@ final class MoveCommand extends MeasuringCommand {
     return found.getFirst().errors() == 0 ? 0 : 1;
   }
 
-  private Moving.Findings ours(MovePlan plan) throws IOException, InterruptedException {
+  private Moving moving(MovePlan plan) {
+    return new Moving(plan, line -> {
+      if (timeline) {
+        surroundings.err().printf(Locale.ROOT, "%tT %s%n", System.currentTimeMillis(), line);
+      }
+    });
+  }
+
+  private Moving.Findings ours(String name, String revision, MovePlan plan)
+      throws IOException, InterruptedException {
     surroundings.err().println("starting a manager and two nodes, filling one");
     try (Workplace workplace = Workplace.in(surroundings.root())) {
-      Path checkout = build.isEmpty() ? surroundings.root() : new Builds(surroundings.root()).obtain(build);
+      Path checkout = revision.isEmpty()
+          ? surroundings.root()
+          : new Builds(surroundings.root()).obtain(revision);
       PikaServers pika = PikaServers.start(checkout, workplace, settings);
       pika.setNode(2, settings);
       pika.up(2);
       try (AdminApi api = pika.api()) {
-        Moving.Findings found = new Moving(plan).measure(pika.target("Pika", 1, 2),
+        Moving.Findings found = moving(plan).measure(pika.target(name, 1, 2),
             () -> pika.await(api, api.post("/moves", Map.of("table", "default", "from", 1, "to", 2))));
         surroundings.err().printf(Locale.ROOT,
             "requests for a slot were held while it was handed over: half of the slots up to %.0f ms, all up to %.0f ms%n",
@@ -98,7 +123,7 @@ final class MoveCommand extends MeasuringCommand {
     surroundings.err().println("starting a Redis Cluster of two, filling one");
     try (Workplace workplace = Workplace.in(surroundings.root())) {
       RedisPair redis = RedisPair.start(workplace);
-      return new Moving(plan).measure(redis.first(), redis::moveAll);
+      return moving(plan).measure(redis.first(), redis::moveAll);
     }
   }
 }

@@ -7,9 +7,12 @@ import java.time.Duration;
  *
  * @param megabytes of values
  * @param requestsPerSecond of all clients together
- * @param before how long they are watched before anything moves; afterwards it is twice as long
+ * @param before how long they are watched before anything moves
+ * @param after how long they are watched once it has moved
+ * @param floodConnections additional connections that send pipelines as fast as they can
  */
-public record MovePlan(int megabytes, int valueBytes, int clients, int requestsPerSecond, Duration before) {
+public record MovePlan(int megabytes, int valueBytes, int clients, int requestsPerSecond, Duration before,
+    Duration after, int floodConnections) {
   /** Digits of a key's number, as {@link io.pika.tests.bench.load.Template} writes them. */
   private static final String KEY = "key:%08d";
 

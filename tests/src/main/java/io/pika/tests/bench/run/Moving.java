@@ -11,6 +11,7 @@ import io.pika.tests.bench.server.Quiet;
 import io.pika.tests.bench.server.Target;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
 /** Fills a server, has everything on it moved to another one while clients go on, and says what they saw. */
@@ -21,6 +22,7 @@ public final class Moving {
   private static final Duration QUIET = Duration.ofMinutes(10);
 
   private final MovePlan plan;
+  private final Consumer<String> timeline;
 
   /** The move itself; returns when all is at the other server. */
   public interface Order {
@@ -41,13 +43,21 @@ public final class Moving {
   public record Findings(String name, double seconds, long bytes, Histogram before, Histogram during,
       Histogram after, double cpuSeconds, long writtenBytes,
       long errors, String firstError) {
+    public Histogram duringAndAfter() {
+      Histogram both = during.copy();
+      both.add(after);
+      return both;
+    }
+
     public double megabytesPerSecond() {
       return bytes / seconds / (1 << 20);
     }
   }
 
-  public Moving(MovePlan plan) {
+  /** @param timeline receives a line about each second of the load */
+  public Moving(MovePlan plan, Consumer<String> timeline) {
     this.plan = plan;
+    this.timeline = timeline;
   }
 
   /** @param server has everything at first */
@@ -58,7 +68,8 @@ public final class Moving {
           Extent.of(plan.keys()), () -> 0);
     }
     Quiet.await(server, QUIET);
-    try (RoamingClients clients = new RoamingClients(plan, server.port())) {
+    try (RoamingClients clients = new RoamingClients(plan, server.port(), timeline);
+        Flood _ = new Flood(plan, server.port())) {
       // What is compiled and connected at first is nobody's latency.
       Thread.sleep(plan.before().multipliedBy(WARM_UP_PERIODS));
       clients.latency();
@@ -66,10 +77,12 @@ public final class Moving {
       Histogram before = clients.latency();
       ProcessFigures start = server.figures();
       long startNs = System.nanoTime();
+      timeline.accept("the move begins");
       move.carryOut();
+      timeline.accept("the move is done");
       double seconds = (System.nanoTime() - startNs) / 1e9;
       Histogram during = clients.latency();
-      Thread.sleep(plan.before().multipliedBy(2));
+      Thread.sleep(plan.after());
       ProcessFigures end = server.figures();
       return new Findings(server.name(), seconds, (long) plan.keys() * plan.valueBytes(), before, during,
           clients.latency(),

@@ -10,14 +10,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
 
 /**
  * Clients that go on while data moves, as libraries for Redis Cluster do: they follow {@code MOVED} and {@code ASK}, and try again what is to
@@ -35,6 +38,7 @@ public final class RoamingClients implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private final LongAdder errors = new LongAdder();
   private volatile ConcurrentHistogram latency = newHistogram();
+  private final Recorder lastSecond = new Recorder(TimeUnit.MINUTES.toNanos(2), 2);
   private volatile String firstError = "";
   private volatile boolean stopped;
 
@@ -43,9 +47,10 @@ public final class RoamingClients implements AutoCloseable {
   }
 
   /** @param port of the server that has everything at first */
-  RoamingClients(MovePlan plan, int port) {
+  RoamingClients(MovePlan plan, int port, Consumer<String> timeline) {
     this.plan = plan;
     this.firstPort = port;
+    threads.add(Thread.ofPlatform().name("timeline").start(() -> report(timeline)));
     for (int i = 0; i < plan.clients(); i++) {
       int number = i;
       threads.add(Thread.ofPlatform().name("roaming-" + i).start(() -> run(number)));
@@ -67,6 +72,16 @@ public final class RoamingClients implements AutoCloseable {
     return firstError;
   }
 
+  private void report(Consumer<String> timeline) {
+    while (!stopped) {
+      LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+      Histogram second = lastSecond.getIntervalHistogram();
+      timeline.accept(String.format(Locale.ROOT, "p50 %.1f, p99 %.1f, longest %.0f ms",
+          second.getValueAtPercentile(50) / 1e6, second.getValueAtPercentile(99) / 1e6,
+          second.getMaxValue() / 1e6));
+    }
+  }
+
   private void run(int number) {
     double betweenNs = 1e9 * plan.clients() / plan.requestsPerSecond();
     long startNs = System.nanoTime() + (long) (betweenNs * number / plan.clients());
@@ -77,7 +92,9 @@ public final class RoamingClients implements AutoCloseable {
           LockSupport.parkNanos(left);
         }
         client.request(sent % 2 == 0);
-        latency.recordValue(Math.min(System.nanoTime() - dueNs, TimeUnit.MINUTES.toNanos(2)));
+        long tookNs = Math.min(System.nanoTime() - dueNs, TimeUnit.MINUTES.toNanos(2));
+        latency.recordValue(tookNs);
+        lastSecond.recordValue(tookNs);
       }
     }
   }
