@@ -23,7 +23,9 @@ public final class ReplySize {
     if (reply instanceof Reply.Bulk bulk) {
       return SMALL + bulk.bytes().length;
     }
-    return reply instanceof Reply.Simple || reply instanceof Reply.Int ? SMALL : ofAny(reply);
+    return reply instanceof Reply.Simple || reply instanceof Reply.Int || reply instanceof Reply.DoubleNumber
+        ? SMALL
+        : ofAny(reply);
   }
 
   private static long ofAny(Reply reply) {

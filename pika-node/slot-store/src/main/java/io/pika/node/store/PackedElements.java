@@ -119,6 +119,11 @@ final class PackedElements implements Elements {
   }
 
   @Override
+  public long decodedBytesMax() {
+    return unpacked == null ? 0 : unpacked.decodedBytesMax();
+  }
+
+  @Override
   public void keepDecoded(DecodedRows decoded) {
     if (unpacked != null) {
       unpacked.keepDecoded(decoded);

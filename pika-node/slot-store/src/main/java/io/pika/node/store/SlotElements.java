@@ -112,6 +112,11 @@ final class SlotElements implements Elements {
   }
 
   @Override
+  public long decodedBytesMax() {
+    return slot.ranges().decoded().bytesMax();
+  }
+
+  @Override
   public void keepDecoded(DecodedRows rows) {
     slot.ranges().decoded().keep(collection, rows);
   }

@@ -53,7 +53,7 @@ public final class InMemoryElements implements Elements {
   }
 
   private void changed(byte[] name) {
-    if (decoded != null && name.length > 0 && name[0] == decoded.prefix()) {
+    if (decoded != null && name.length > 0 && decoded.dependsOn(name[0])) {
       decoded = null;
     }
   }
@@ -63,6 +63,11 @@ public final class InMemoryElements implements Elements {
     DecodedRows taken = decoded;
     decoded = null;
     return taken;
+  }
+
+  @Override
+  public long decodedBytesMax() {
+    return Long.MAX_VALUE;
   }
 
   @Override

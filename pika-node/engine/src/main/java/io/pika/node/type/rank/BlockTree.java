@@ -9,7 +9,12 @@ import org.jspecify.annotations.Nullable;
  * rows. Whoever writes a block must also update the tree, or discard it. A hot path.
  */
 final class BlockTree implements DecodedRows {
+  /** Loading a leaf costs about four ranks, which a tree that is soon discarded would not earn back. */
+  private static final int RANKS_BEFORE_LEAVES = 16;
+
   private final byte prefix;
+  private final byte namePrefix;
+  private int ranks;
   private Siblings top;
   private long bytes;
 
@@ -18,15 +23,22 @@ final class BlockTree implements DecodedRows {
     Siblings load(int level, byte[] from, byte @Nullable [] to);
   }
 
-  BlockTree(byte prefix, Siblings top) {
+  BlockTree(byte prefix, byte namePrefix, Siblings top) {
+    this.namePrefix = namePrefix;
     this.prefix = prefix;
     this.top = top;
     this.bytes = top.bytes();
   }
 
   @Override
-  public byte prefix() {
-    return prefix;
+  public boolean dependsOn(byte first) {
+    return first == prefix || (first == namePrefix && ranks == RANKS_BEFORE_LEAVES);
+  }
+
+  /** Counts a rank, and returns whether the tree takes {@link LeafWords}. From then on it also depends on the names. */
+  boolean countRank() {
+    ranks = Math.min(ranks + 1, RANKS_BEFORE_LEAVES);
+    return ranks == RANKS_BEFORE_LEAVES;
   }
 
   @Override
@@ -110,6 +122,36 @@ final class BlockTree implements DecodedRows {
     @SuppressWarnings("ReferenceEquality") // A node occurs once in its tree.
     boolean sharesBlock(Path other, int level) {
       return nodes[level] == other.nodes[level] && indexes[level] == other.indexes[level];
+    }
+
+    @Nullable
+    LeafWords words() {
+      return nodes[1].leaf(indexes[1]);
+    }
+
+    void words(@Nullable LeafWords loaded) {
+      bytes += (loaded == null ? 0 : loaded.bytes()) - nodes[1].bytesBelow(indexes[1]);
+      nodes[1].leaf(indexes[1], loaded);
+    }
+
+    /** The leaf has gained a name. */
+    Path added(byte[] name) {
+      LeafWords words = words();
+      if (words != null) {
+        bytes -= words.bytes();
+        words.add(Siblings.word(name));
+        bytes += words.bytes();
+      }
+      return this;
+    }
+
+    /** The leaf has lost a name. */
+    Path removed(byte[] name) {
+      LeafWords words = words();
+      if (words != null) {
+        words.remove(Siblings.word(name));
+      }
+      return this;
     }
 
     /** One of this path's blocks has new counts. */

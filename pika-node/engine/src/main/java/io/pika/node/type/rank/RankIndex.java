@@ -1,5 +1,9 @@
 package io.pika.node.type.rank;
 
+import static io.pika.node.type.rank.BlockRows.after;
+import static io.pika.node.type.rank.BlockRows.countOf;
+import static io.pika.node.type.rank.BlockRows.firstOf;
+
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
 import java.nio.ByteBuffer;
@@ -34,6 +38,8 @@ public final class RankIndex {
   private static final int FEW = 128;
   /** A range with less than this part of a block's names is counted by walking: a rank walks over half a block. */
   private static final int NARROW = 4;
+  /** Of a tree with all its {@link LeafWords}. */
+  private static final int DECODED_BYTES_PER_NAME = 14;
 
   /**
    * How large the parts of the tree are.
@@ -54,8 +60,10 @@ public final class RankIndex {
   private final Elements elements;
   private final byte names;
   private final byte part;
+  private final BlockRows rows;
   private final Shape shape;
   private final OrderBounds ends;
+  private Elements.@Nullable DecodedRows held;
 
   /** @param blocks of the highest level */
   private record Root(int levels, int blocks) {}
@@ -69,15 +77,21 @@ public final class RankIndex {
     this.elements = elements;
     this.names = names;
     this.part = part;
+    this.rows = new BlockRows(elements, part);
     this.shape = shape;
     this.ends = ends;
+  }
+
+  /** Keeps the tree across the writes of names that the next call reports. Without it, they may discard the tree. */
+  public void beforeChange() {
+    held = elements.takeDecoded();
   }
 
   /** A name has been put that was not there. @param size count of names, with it */
   public void added(byte[] name, long size) {
     BlockTree tree = takeTree(size);
     if (tree != null) {
-      change(tree, tree.find(tail(name), this::load), 1, size);
+      change(tree, tree.find(tail(name), rows::load).added(tail(name)), 1, size);
     } else if (size > shape.unindexed) {
       build();
     }
@@ -92,7 +106,7 @@ public final class RankIndex {
     if (isTooSmall(size)) {
       drop();
     } else {
-      change(tree, tree.find(tail(name), this::load), -1, size);
+      change(tree, tree.find(tail(name), rows::load).removed(tail(name)), -1, size);
     }
   }
 
@@ -108,12 +122,13 @@ public final class RankIndex {
     for (int done = 0; done < sorted.size();) {
       int start = done;
       BlockTree tree = Objects.requireNonNull(takeTree(size));
-      BlockTree.Path path = tree.find(tail(sorted.get(start)), this::load);
+      BlockTree.Path path = tree.find(tail(sorted.get(start)), rows::load);
       byte[] end = path.end(1);
       while (done < sorted.size()
           && (end == null || Arrays.compareUnsigned(tail(sorted.get(done)), end) < 0)) {
         done++;
       }
+      path.words(null);
       change(tree, path, start - done, size + sorted.size() - done);
     }
   }
@@ -124,8 +139,8 @@ public final class RankIndex {
     if (tree == null) {
       return;
     }
-    BlockTree.Path source = tree.find(tail(from), this::load);
-    BlockTree.Path target = tree.find(tail(to), this::load);
+    BlockTree.Path source = tree.find(tail(from), rows::load).removed(tail(from));
+    BlockTree.Path target = tree.find(tail(to), rows::load);
     boolean keepsShape = source.block(1).children() > shape.names / 4
         && target.block(1).children() < shape.names;
     if (!keepsShape && !source.sharesBlock(target, 1)) {
@@ -133,6 +148,7 @@ public final class RankIndex {
       added(to, size);
       return;
     }
+    target.added(tail(to));
     // The counts from the common ancestor upwards stay the same.
     for (int level = 1; level <= tree.levels() && !source.sharesBlock(target, level); level++) {
       grow(source, level, -1);
@@ -143,7 +159,7 @@ public final class RankIndex {
 
   private void grow(BlockTree.Path path, int level, int by) {
     Block changed = path.block(level).grown(by, level == 1 ? by : 0);
-    put(changed);
+    rows.put(changed);
     path.update(changed);
   }
 
@@ -159,13 +175,43 @@ public final class RankIndex {
     if (tree == null) {
       return walked(nameFrom(FIRST), bound);
     }
-    byte[] sought = tail(bound);
-    BlockTree.Path path = read(tree, () -> tree.find(sought, this::load));
+    BlockTree.Path path = read(tree, () -> tree.find(tail(bound), rows::load));
+    return path.countBefore() + walkedInLeaf(path, bound);
+  }
+
+  private long walkedInLeaf(BlockTree.Path path, byte[] bound) {
     Block leaf = path.block(1);
     byte[] end = path.end(1);
-    return path.countBefore() + (end != null && Interpolation.isInUpperHalf(leaf.first(), sought, end)
+    return end != null && Interpolation.isInUpperHalf(leaf.first(), tail(bound), end)
         ? leaf.count() - walked(bound, ends.clippedTo(name(end)))
-        : walked(nameFrom(leaf.first()), bound));
+        : walked(nameFrom(leaf.first()), bound);
+  }
+
+  /** Like {@link #rank}, for a name that is there. */
+  public long rankOfName(byte[] name, long size) {
+    BlockTree tree = size * DECODED_BYTES_PER_NAME <= elements.decodedBytesMax() ? takeTree(size) : null;
+    if (tree == null) {
+      return rank(name, size);
+    }
+    byte[] sought = tail(name);
+    BlockTree.Path path = read(tree, () -> withWords(tree, tree.find(sought, rows::load)));
+    LeafWords words = path.words();
+    int inLeaf = words == null ? LeafWords.TIED : words.rankOf(Siblings.word(sought));
+    return path.countBefore() + (inLeaf == LeafWords.TIED ? walkedInLeaf(path, name) : inLeaf);
+  }
+
+  private BlockTree.Path withWords(BlockTree tree, BlockTree.Path path) {
+    if (path.words() == null && tree.countRank()) {
+      Block leaf = path.block(1);
+      LeafWords words = new LeafWords(leaf.children());
+      try (ElementWalk walk = elements.walk(nameFrom(leaf.first()), ends.to())) {
+        for (int i = 0; i < leaf.children() && walk.next(); i++) {
+          words.add(Siblings.word(tail(walk.name())));
+        }
+      }
+      path.words(words);
+    }
+    return path;
   }
 
   /** How many names lie in a range. @param to exclusive */
@@ -186,7 +232,7 @@ public final class RankIndex {
     if (tree == null) {
       return nth(elements.walk(nameFrom(FIRST), ends.to()), rank);
     }
-    BlockTree.Path path = read(tree, () -> tree.findRank(rank, this::load));
+    BlockTree.Path path = read(tree, () -> tree.findRank(rank, rows::load));
     return nth(elements.walk(nameFrom(path.block(1).first()), ends.to()), rank - path.countBefore());
   }
 
@@ -208,7 +254,7 @@ public final class RankIndex {
     }
     List<Cut> cuts = cuts(root, from, to, size);
     Cut top = cuts.getLast();
-    long topBlocks = kept(root.levels, FIRST, top, levelTo(root.levels));
+    long topBlocks = kept(root.levels, FIRST, top, rows.levelTo(root.levels));
     int more = 0;
     for (Cut cut : cuts) {
       absorb(cut.from, cut.to);
@@ -226,8 +272,8 @@ public final class RankIndex {
 
   /** Two blocks on either side of the range: its names are still there, so none can be split by walking. */
   private int part(Cut cut, byte[] from, byte[] to) {
-    put(cut.from.with(cut.before, cut.before));
-    put(new Block(1, parting(tail(from), tail(to)), cut.behind, (int) cut.behind));
+    rows.put(cut.from.with(cut.before, cut.before));
+    rows.put(new Block(1, parting(tail(from), tail(to)), cut.behind, (int) cut.behind));
     return 1;
   }
 
@@ -247,14 +293,14 @@ public final class RankIndex {
     long toRank = rank(to, size);
     List<Cut> cuts = new ArrayList<>();
     for (int level = 1; level <= root.levels; level++) {
-      Block first = at(level, tail(from));
+      Block first = rows.at(level, tail(from));
       Block last = lastBefore(level, to);
-      byte[] end = endOf(last);
+      byte[] end = rows.endOf(last);
       long before = fromRank - rank(name(first.first()), size);
       long behind = end == null ? size - toRank : rank(name(end), size) - toRank;
       long children = before + behind;
       if (level > 1) {
-        byte[] childrenTo = end == null ? levelTo(level - 1) : key(level - 1, end);
+        byte[] childrenTo = end == null ? rows.levelTo(level - 1) : rows.key(level - 1, end);
         children = kept(level - 1, first.first(), cuts.getLast(), childrenTo);
       }
       cuts.add(new Cut(first, last, before, behind, children));
@@ -264,19 +310,13 @@ public final class RankIndex {
 
   /** How many blocks of a level a cut leaves, from a first name to an end. */
   private long kept(int level, byte[] first, Cut cut, byte[] to) {
-    return walked(key(level, first), key(cut.from)) + 1 + walked(after(key(cut.to)), to);
+    return walked(rows.key(level, first), rows.key(cut.from)) + 1 + walked(after(rows.key(cut.to)), to);
   }
 
   /** The block in which the last name before a bound lies. */
   private Block lastBefore(int level, byte[] bound) {
     boolean all = Arrays.compareUnsigned(bound, new byte[]{(byte) (names + 1)}) >= 0;
-    return last(level, key(level, FIRST), all ? levelTo(level) : key(level, tail(bound)));
-  }
-
-  /** The first name of the next block of the level; null: there is none. */
-  private byte @Nullable [] endOf(Block block) {
-    Block next = first(after(key(block)), levelTo(block.level()));
-    return next == null ? null : next.first();
+    return rows.last(level, rows.key(level, FIRST), all ? rows.levelTo(level) : rows.key(level, tail(bound)));
   }
 
   /** Adds to the counts along a path, and returns the tree to the store unless its height changes. */
@@ -289,7 +329,7 @@ public final class RankIndex {
       if (more == 0) {
         path.update(changed);
       } else {
-        path.reload(level, this::load);
+        path.reload(level, rows::load);
       }
     }
     if (more == 0 || settleRoot(new Root(root.levels, root.blocks + more), size) == root.levels) {
@@ -311,7 +351,7 @@ public final class RankIndex {
     if (block.children() < shape.most(block.level()) / 4 && merge(root, block)) {
       return -1;
     }
-    put(block);
+    rows.put(block);
     return 0;
   }
 
@@ -323,7 +363,7 @@ public final class RankIndex {
     boolean ofNames = block.level() == 1;
     try (ElementWalk walk = ofNames
         ? elements.walk(nameFrom(block.first()), ends.to())
-        : elements.walk(key(block.level() - 1, block.first()), levelTo(block.level() - 1))) {
+        : elements.walk(rows.key(block.level() - 1, block.first()), rows.levelTo(block.level() - 1))) {
       for (int i = 0; i <= half && walk.next(); i++) {
         if (i < half) {
           count += ofNames ? 1 : countOf(walk.value());
@@ -333,31 +373,25 @@ public final class RankIndex {
         }
       }
     }
-    put(block.with(count, half));
-    put(new Block(block.level(), parting, block.count() - count, block.children() - half));
+    rows.put(block.with(count, half));
+    rows.put(new Block(block.level(), parting, block.count() - count, block.children() - half));
   }
 
   /** Joins a block with a neighbour under the same block of the next level, if both together are small. */
   private boolean merge(Root root, Block block) {
-    byte[] from = key(block.level(), FIRST);
-    byte[] to = levelTo(block.level());
+    byte[] from = rows.key(block.level(), FIRST);
+    byte[] to = rows.levelTo(block.level());
     if (block.level() < root.levels) {
-      Block above = at(block.level() + 1, block.first());
-      byte[] end = endOf(above);
-      from = key(block.level(), above.first());
-      to = end == null ? to : key(block.level(), end);
+      Block above = rows.at(block.level() + 1, block.first());
+      byte[] end = rows.endOf(above);
+      from = rows.key(block.level(), above.first());
+      to = end == null ? to : rows.key(block.level(), end);
     }
-    if (Arrays.compareUnsigned(key(block), from) > 0) {
-      return join(last(block.level(), from, key(block)), block);
+    if (Arrays.compareUnsigned(rows.key(block), from) > 0) {
+      return join(rows.last(block.level(), from, rows.key(block)), block);
     }
-    Block next = first(after(key(block)), to);
+    Block next = rows.first(after(rows.key(block)), to);
     return next != null && join(block, next);
-  }
-
-  private @Nullable Block first(byte[] from, byte[] to) {
-    try (ElementWalk walk = elements.walk(from, to)) {
-      return walk.next() ? block(walk) : null;
-    }
   }
 
   private boolean join(Block left, Block right) {
@@ -366,7 +400,7 @@ public final class RankIndex {
       return false;
     }
     absorb(left, right);
-    put(left.joined(right));
+    rows.put(left.joined(right));
     return true;
   }
 
@@ -378,13 +412,13 @@ public final class RankIndex {
     if (Arrays.equals(left.first(), right.first())) {
       return;
     }
-    byte[] from = after(key(left));
-    if (endOf(right) == null) {
-      elements.deleteRange(from, levelTo(left.level()));
+    byte[] from = after(rows.key(left));
+    if (rows.endOf(right) == null) {
+      elements.deleteRange(from, rows.levelTo(left.level()));
     } else if (left.first().length == 0) {
-      elements.deleteRange(from, after(key(right)));
+      elements.deleteRange(from, after(rows.key(right)));
     } else {
-      delete(from, after(key(right)));
+      delete(from, after(rows.key(right)));
     }
   }
 
@@ -396,8 +430,8 @@ public final class RankIndex {
       root = new Root(root.levels + 1, 2);
     }
     while (root.blocks == 1 && root.levels > 1) {
-      Block highest = at(root.levels, FIRST);
-      elements.delete(key(highest));
+      Block highest = rows.at(root.levels, FIRST);
+      elements.delete(rows.key(highest));
       root = new Root(root.levels - 1, highest.children());
     }
     put(root);
@@ -410,7 +444,8 @@ public final class RankIndex {
     int blocks = buildLevel(1, shape.names / 2, elements.walk(ends.from(), ends.to()));
     while (blocks > shape.blocks) {
       level++;
-      blocks = buildLevel(level, shape.blocks / 2, elements.walk(key(level - 1, FIRST), levelTo(level - 1)));
+      blocks = buildLevel(level, shape.blocks / 2,
+          elements.walk(rows.key(level - 1, FIRST), rows.levelTo(level - 1)));
     }
     put(new Root(level, blocks));
   }
@@ -424,14 +459,14 @@ public final class RankIndex {
       while (walk.next()) {
         byte[] child = level == 1 ? tail(walk.name()) : firstOf(walk.name());
         if (block.children() == children) {
-          put(block);
+          rows.put(block);
           blocks++;
           block = new Block(level, level == 1 ? parting(before, child) : child, 0, 0);
         }
         block = block.with(block.count() + (level == 1 ? 1 : countOf(walk.value())), block.children() + 1L);
         before = child;
       }
-      put(block);
+      rows.put(block);
     }
     return blocks + 1;
   }
@@ -476,11 +511,13 @@ public final class RankIndex {
 
   /** Null: there is no index. A command that fails before it returns the tree thereby discards it. */
   private @Nullable BlockTree takeTree(long size) {
-    if (!isTooSmall(size) && elements.takeDecoded() instanceof BlockTree cached) {
+    Elements.DecodedRows kept = held == null ? elements.takeDecoded() : held;
+    held = null;
+    if (!isTooSmall(size) && kept instanceof BlockTree cached) {
       return cached;
     }
     Root root = root(size);
-    return root == null ? null : new BlockTree(part, load(root.levels, FIRST, null));
+    return root == null ? null : new BlockTree(part, names, rows.load(root.levels, FIRST, null));
   }
 
   /** A search that misses the cache or runs out of time leaves the tree valid. */
@@ -490,39 +527,6 @@ public final class RankIndex {
     } finally {
       elements.keepDecoded(tree);
     }
-  }
-
-  private Siblings load(int level, byte[] from, byte @Nullable [] to) {
-    List<Block> blocks = new ArrayList<>();
-    try (ElementWalk walk = elements.walk(key(level, from), to == null ? levelTo(level) : key(level, to))) {
-      while (walk.next()) {
-        blocks.add(block(walk));
-      }
-    }
-    return new Siblings(level, blocks);
-  }
-
-  /** The block in which a name lies. */
-  private Block at(int level, byte[] name) {
-    return last(level, key(level, FIRST), after(key(level, name)));
-  }
-
-  private Block last(int level, byte[] from, byte[] to) {
-    try (ElementWalk walk = elements.walkBack(from, to)) {
-      if (!walk.next()) {
-        throw new IllegalStateException("the index has no block of level " + level + " there");
-      }
-      return block(walk);
-    }
-  }
-
-  private static Block block(ElementWalk walk) {
-    byte[] name = walk.name();
-    return Block.decode(name[1], firstOf(name), walk.value());
-  }
-
-  private void put(Block block) {
-    elements.put(key(block), block.encode());
   }
 
   private long walked(byte[] from, byte[] to) {
@@ -564,33 +568,9 @@ public final class RankIndex {
     return ByteBuffer.allocate(1 + tail.length).put(names).put(tail).array();
   }
 
-  private byte[] key(Block block) {
-    return key(block.level(), block.first());
-  }
-
-  private byte[] key(int level, byte[] first) {
-    return ByteBuffer.allocate(2 + first.length).put(part).put((byte) level).put(first).array();
-  }
-
-  private byte[] levelTo(int level) {
-    return new byte[]{part, (byte) (level + 1)};
-  }
-
-  private static byte[] firstOf(byte[] key) {
-    return Arrays.copyOfRange(key, 2, key.length);
-  }
-
-  private static long countOf(byte[] block) {
-    return ByteBuffer.wrap(block).getLong();
-  }
-
   /** The shortest that is greater than one name and no greater than the next. */
   private static byte[] parting(byte[] before, byte[] next) {
     return Arrays.copyOf(next, Arrays.mismatch(before, next) + 1);
   }
 
-  /** The least name that is greater than this one. */
-  private static byte[] after(byte[] name) {
-    return Arrays.copyOf(name, name.length + 1);
-  }
 }

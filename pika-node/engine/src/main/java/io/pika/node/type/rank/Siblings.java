@@ -17,6 +17,8 @@ final class Siblings {
   private final int[] children;
   /** Null where the children of a block are not loaded. */
   private final @Nullable Siblings[] below;
+  /** The same for the names under the blocks of level 1. */
+  private final @Nullable LeafWords[] leaves;
 
   Siblings(int level, List<Block> blocks) {
     int size = blocks.size();
@@ -26,6 +28,7 @@ final class Siblings {
     this.counts = new long[size];
     this.children = new int[size];
     this.below = new Siblings[level > 1 ? size : 0];
+    this.leaves = new LeafWords[level > 1 ? 0 : size];
     for (int i = 0; i < size; i++) {
       firsts[i] = blocks.get(i).first();
       words[i] = word(firsts[i]);
@@ -63,11 +66,24 @@ final class Siblings {
     below[index] = loaded;
   }
 
+  @Nullable
+  LeafWords leaf(int index) {
+    return leaves[index];
+  }
+
+  void leaf(int index, @Nullable LeafWords loaded) {
+    leaves[index] = loaded;
+  }
+
   /** The last block that does not begin after the name. */
   int indexOf(byte[] name) {
     long word = word(name);
     int low = 1;
-    int high = firsts.length;
+    // Counting has no branch to mispredict. Only blocks with an equal word need the search.
+    for (int i = 1; i < words.length; i++) {
+      low += words[i] < word ? 1 : 0;
+    }
+    int high = low < words.length && words[low] == word ? firsts.length : low;
     while (low < high) {
       int middle = (low + high) >>> 1;
       if (words[middle] < word
@@ -104,17 +120,18 @@ final class Siblings {
    */
   long inherit(Siblings before, int changed) {
     long droppedBytes = 0;
-    for (int old = 0; old < before.below.length; old++) {
-      Siblings loaded = before.below[old];
-      if (loaded == null) {
+    for (int old = 0; old < before.size(); old++) {
+      if (level > 1 ? before.below[old] == null : before.leaves[old] == null) {
         continue;
       }
       int index = indexOf(before.firsts[old]);
-      if (old != changed && Arrays.equals(firsts[index], before.firsts[old])
-          && children[index] == before.children[old]) {
-        below[index] = loaded;
+      if (old == changed || !Arrays.equals(firsts[index], before.firsts[old])
+          || children[index] != before.children[old]) {
+        droppedBytes += before.bytesBelow(old);
+      } else if (level > 1) {
+        below[index] = before.below[old];
       } else {
-        droppedBytes += loaded.subtreeBytes();
+        leaves[index] = before.leaves[old];
       }
     }
     return droppedBytes;
@@ -131,14 +148,23 @@ final class Siblings {
 
   private long subtreeBytes() {
     long bytes = bytes();
-    for (Siblings loaded : below) {
-      bytes += loaded == null ? 0 : loaded.subtreeBytes();
+    for (int i = 0; i < size(); i++) {
+      bytes += bytesBelow(i);
     }
     return bytes;
   }
 
+  long bytesBelow(int index) {
+    if (level == 1) {
+      LeafWords leaf = leaves[index];
+      return leaf == null ? 0 : leaf.bytes();
+    }
+    Siblings loaded = below[index];
+    return loaded == null ? 0 : loaded.subtreeBytes();
+  }
+
   /** As signed numbers, words are ordered like their names. */
-  private static long word(byte[] name) {
+  static long word(byte[] name) {
     long word = 0;
     for (int i = 0; i < Long.BYTES; i++) {
       word = (word << Byte.SIZE) | (i < name.length ? Byte.toUnsignedInt(name[i]) : 0);

@@ -139,6 +139,7 @@ public final class SortedSet implements OrderedMembers {
     double kept = score == 0 ? 0 : score;
     byte[] name = orderName(kept, member);
     byte[] value = ByteBuffer.allocate(Double.BYTES).putDouble(kept).array();
+    ranks.beforeChange();
     elements.add(name, NO_VALUE);
     ends.added(name);
     if (Double.isNaN(before)) {
@@ -205,6 +206,7 @@ public final class SortedSet implements OrderedMembers {
   }
 
   private void removeName(byte[] name) {
+    ranks.beforeChange();
     elements.delete(memberName(memberOf(name)));
     elements.delete(name);
     ends.removed(name);
@@ -230,7 +232,7 @@ public final class SortedSet implements OrderedMembers {
 
   /** How many members come before this one, which has this score. */
   long rank(byte[] member, double score) {
-    return ranks.rank(orderName(score, member), size());
+    return ranks.rankOfName(orderName(score, member), size());
   }
 
   long count(MemberRange range) {

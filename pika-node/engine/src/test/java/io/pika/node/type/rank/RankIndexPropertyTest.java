@@ -15,6 +15,7 @@ import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -69,6 +70,21 @@ class RankIndexPropertyTest {
     }
   }
 
+  @Test
+  void aReplicaRanksCorrectlyAfterAMoveThatChangesNoCount() {
+    RankIndex index = new RankIndex(elements, NAMES, PART, new Shape(8, 16, 16),
+        new OrderBounds(NAMES, new byte[0]));
+    for (int i = 100; i < 200; i++) {
+      add(index, Bytes.of("s" + i));
+    }
+    assertRanks(index, new Random(1), 1, 0);
+    assertRanks(index, new Random(1), 1, 1);
+
+    elements.delete(Bytes.of("s100").array());
+    elements.put(Bytes.of("s1015").array(), new byte[0]);
+    assertThat(index.rankOfName(Bytes.of("s101").array(), 100)).isZero();
+  }
+
   private void change(RankIndex index, Random random, int growthPercent) {
     if (model.isEmpty() || random.nextInt(100) < growthPercent) {
       add(index, name(random));
@@ -91,6 +107,7 @@ class RankIndexPropertyTest {
 
   private void add(RankIndex index, Bytes name) {
     if (model.add(name)) {
+      index.beforeChange();
       elements.put(name.array(), new byte[0]);
       index.added(name.array(), model.size());
     }
@@ -99,6 +116,7 @@ class RankIndexPropertyTest {
   private void move(RankIndex index, Bytes from, Bytes to) {
     if (model.add(to)) {
       model.remove(from);
+      index.beforeChange();
       elements.put(to.array(), new byte[0]);
       elements.delete(from.array());
       index.moved(from.array(), to.array(), model.size());
@@ -137,6 +155,9 @@ class RankIndexPropertyTest {
       assertThat(Bytes.of(index.nameAt(rank, model.size()))).as("seed %d step %d", seed, step)
           .isEqualTo(List.copyOf(model).get(rank));
     }
+    assertThat(model.stream().mapToLong(name -> index.rankOfName(name.array(), model.size())).toArray())
+        .as("seed %d step %d", seed, step)
+        .isEqualTo(LongStream.range(0, model.size()).toArray());
     Bytes other = name(random);
     if (bound.compareTo(other) < 0) {
       assertThat(index.count(bound.array(), other.array(), model.size())).as("seed %d step %d", seed, step)

@@ -71,6 +71,11 @@ final class ObservedElements implements Elements {
   }
 
   @Override
+  public long decodedBytesMax() {
+    return elements.decodedBytesMax();
+  }
+
+  @Override
   public void keepDecoded(DecodedRows rows) {
     elements.keepDecoded(rows);
   }

@@ -17,8 +17,8 @@ public interface Elements {
    * {@link #takeDecoded}. It must not refer to the command that built it.
    */
   interface DecodedRows {
-    /** The first byte of the names of the rows that it depends on. */
-    byte prefix();
+    /** Whether it depends on the rows whose names begin with this byte. */
+    boolean dependsOn(byte prefix);
 
     /** The heap that it takes now. */
     long bytes();
@@ -74,6 +74,11 @@ public interface Elements {
    */
   default @Nullable DecodedRows takeDecoded() {
     return null;
+  }
+
+  /** The size up to which {@link #keepDecoded} is likely to keep an object. */
+  default long decodedBytesMax() {
+    return 0;
   }
 
   /** Offers an object that matches the current rows, for later commands. A collection has at most one. */

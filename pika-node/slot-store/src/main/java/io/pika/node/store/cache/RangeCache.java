@@ -62,7 +62,11 @@ public final class RangeCache {
 
   /** One entry may take half of the cache. */
   boolean admits(RangeCacheEntry entry) {
-    return entry.bytes() <= mostBytes / 2;
+    return entry.bytes() <= entryBytesMax();
+  }
+
+  long entryBytesMax() {
+    return mostBytes / 2;
   }
 
   boolean isFull() { return bytes > mostBytes - mostBytes / 16; }

@@ -21,13 +21,13 @@ public final class SlotDecodedRows {
   /** A reservation in the cache. It outlives its contents, so that most commands do not take the cache's lock. */
   private static final class Holder extends RangeCacheEntry {
     private final long reservedBytes;
-    private final byte prefix;
+
     private volatile boolean evicted;
     private volatile @Nullable DecodedRows rows;
 
-    Holder(long reservedBytes, byte prefix) {
+    Holder(long reservedBytes) {
       this.reservedBytes = reservedBytes;
-      this.prefix = prefix;
+
     }
 
     @Override
@@ -44,9 +44,16 @@ public final class SlotDecodedRows {
     @Override
     boolean isEvicted() { return evicted; }
 
+    void changed(byte prefix) {
+      DecodedRows kept = rows;
+      if (kept != null && kept.dependsOn(prefix)) {
+        rows = null;
+      }
+    }
+
     /** Returns false if the rows need another reservation. */
     boolean offer(DecodedRows offered, long bytes) {
-      if (bytes > reservedBytes || bytes < reservedBytes / 4 || offered.prefix() != prefix) {
+      if (bytes > reservedBytes || bytes < reservedBytes / 4) {
         return false;
       }
       rows = offered;
@@ -70,6 +77,11 @@ public final class SlotDecodedRows {
     return rows;
   }
 
+  /** A reservation is a quarter larger than its contents. */
+  public long bytesMax() {
+    return cache.entryBytesMax() / 5 * 4;
+  }
+
   public void keep(long collection, DecodedRows rows) {
     if (holders == null) {
       holders = new HashMap<>();
@@ -84,7 +96,7 @@ public final class SlotDecodedRows {
       holders.values().removeIf(Holder::isEvicted);
       sweepAt = Math.max(MIN_SWEEP_SIZE, 2 * holders.size());
     }
-    Holder added = new Holder(bytes + bytes / 4, rows.prefix());
+    Holder added = new Holder(bytes + bytes / 4);
     if (cache.admits(added) && added.offer(rows, bytes)) {
       holders.put(collection, added);
       cache.add(added);
@@ -95,8 +107,8 @@ public final class SlotDecodedRows {
   public void changed(byte[] key) {
     if (holders != null && Layout.isNamedElement(key)) {
       Holder holder = holders.get(Layout.collectionOfElement(key));
-      if (holder != null && holder.prefix == Layout.namePrefix(key)) {
-        holder.rows = null;
+      if (holder != null) {
+        holder.changed(Layout.namePrefix(key));
       }
     }
   }

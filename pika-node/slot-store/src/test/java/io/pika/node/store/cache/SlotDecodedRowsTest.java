@@ -17,6 +17,11 @@ class SlotDecodedRowsTest {
     Rows(long bytes) {
       this((byte) 'c', bytes);
     }
+
+    @Override
+    public boolean dependsOn(byte first) {
+      return first == prefix;
+    }
   }
 
   @Test
