@@ -19,6 +19,7 @@
     <module>storage-server</module>
     <module>slot-store</module>
     <module>engine</module>
+    <module>coordinator</module>
     <module>server</module>
     <module>replication</module>
     <module>compute</module>

@@ -11,7 +11,7 @@
   <description>Client and peer connections, the gateway, notifications and the control plane client.</description>
 
   <dependencies>
-    <dependency><groupId>io.pika</groupId><artifactId>node-engine</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.pika</groupId><artifactId>node-coordinator</artifactId><version>${project.version}</version></dependency>
 
     <dependency><groupId>io.pika</groupId><artifactId>node-log</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.pika</groupId><artifactId>node-slot-store</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -97,6 +97,10 @@ final class CreateBackup {
 
   /** Returns the id under which the leaders hold their snapshots. */
   private String cut(Map<Integer, SlotSet> shares) throws InterruptedException {
+    if (backups.policy().getArchive()) {
+      // Nodes that know of the archive log every cross-slot transaction in two phases.
+      job.term().awaitNodes(backups.record().attachedVersion(AttachmentKind.BACKUP), Duration.ofSeconds(5));
+    }
     Cut cut = Cut.newBuilder().setId(UUID.randomUUID().toString()).setHoldLog(backups.policy().getArchive())
         .build();
     runStep(cut, Cut.Step.FLUSH, shares).forEach(BackupNodes::check);

@@ -274,7 +274,14 @@ public final class Router {
 
   /** Sends a request on the heap to the leader of a key's slot, in no order with others. Blocks until the reply. */
   public Reply callLeader(Table table, byte[] key, Request request, int protocol) {
-    return caller.begin(table).forward(key, request, protocol);
+    return callLeader(table, key, request, protocol, 0);
+  }
+
+  /** The same for a request on which the leader may work for longer than the request timeout. */
+  public Reply callLeader(Table table, byte[] key, Request request, int protocol, long workMs) {
+    var calls = caller.begin(table);
+    calls.allow(workMs);
+    return calls.forward(key, request, protocol);
   }
 
   /** Like {@link #routeToAll}, but only for the slots from this one to the end of its range. */

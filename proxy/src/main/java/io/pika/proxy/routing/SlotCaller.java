@@ -72,6 +72,7 @@ final class SlotCaller {
     private final long endMs;
     /** How long one request may wait for a leader. */
     private final long waitMs;
+    private long minAttemptMs;
     private final boolean serverless;
 
     private Calls(Table table, long endMs) {
@@ -100,6 +101,11 @@ final class SlotCaller {
     /** The opened answer, errors too. */
     Reply ask(byte[] key, Request request, int protocol) {
       return ReplyReader.open(forward(key, request, protocol));
+    }
+
+    /** Lets a leader that has taken a request work on it for this long. */
+    void allow(long workMs) {
+      minAttemptMs = workMs;
     }
 
     /** The answer of the leader of a key's slot, as it is. @param request on the heap */
@@ -138,7 +144,8 @@ final class SlotCaller {
           }
           continue;
         }
-        long replyByMs = timer.nowMs() + options.attemptMs(known, deadlineMs - timer.nowMs());
+        long replyByMs = timer.nowMs()
+            + Math.max(minAttemptMs, options.attemptMs(known, deadlineMs - timer.nowMs()));
         Attempt attempt = new Attempt(reads, id);
         int slot = known.slotOf(key);
         SlotRange range = known.range(slot);

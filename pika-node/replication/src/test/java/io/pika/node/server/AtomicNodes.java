@@ -28,6 +28,12 @@ final class AtomicNodes {
             new SlotRange(21, 41, epoch, 2, List.of(2)), new SlotRange(42, 63, epoch, 3, List.of(3)))));
   }
 
+  /** Gives all slots to one node, without their data. */
+  void placeOn(int node) {
+    nodes.put(new Table(0, "default", 64, TableState.READY, false, "", CrossSlot.ATOMIC,
+        List.of(new SlotRange(0, 63, 3, node, List.of(node)))));
+  }
+
   /** Splits a line at its bars if it has any, otherwise at its spaces. */
   static String[] words(String line) {
     return line.split(line.contains("|") ? "\\|" : " ", -1);

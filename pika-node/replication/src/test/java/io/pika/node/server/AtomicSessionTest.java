@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands, transactions and scripts over several slots, as a client sees them. */
 @Timeout(120)
@@ -128,8 +130,12 @@ class AtomicSessionTest {
         "ERR Unbalanced 'xread' list of streams: for each stream key an ID or '$' must be specified.");
   }
 
-  @Test
-  void aPipelineGetsTheRepliesOfRedisThroughEveryNode(@TempDir Path directory) throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aPipelineGetsTheRepliesOfRedisThroughEveryNode(int leaders, @TempDir Path directory) throws Exception {
+    if (leaders == 1) {
+      cluster.placeOn(1);
+    }
     assumeTrue(RedisServer.program().isPresent(), "redis-server is not installed");
     String library = "FUNCTION|LOAD|#!lua name=l\nredis.register_function('bump', function(KEYS, ARGV) "
         + INCR_BOTH + " end)";

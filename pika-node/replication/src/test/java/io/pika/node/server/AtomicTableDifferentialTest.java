@@ -18,10 +18,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random programs without hash tags on 64 slots over three nodes. More programs: {@code -Dpika.differential.programs=20000}. */
+/** Random programs without hash tags on 64 slots on one node and on three. More programs: {@code -Dpika.differential.programs=20000}. */
 class AtomicTableDifferentialTest {
   private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 100);
   private static final long SEED = Long.getLong("pika.differential.seed", System.nanoTime());
@@ -45,26 +46,38 @@ class AtomicTableDifferentialTest {
     }
   }
 
-  @Test
-  void commandsAreAnsweredAsByRedis() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void commandsAreAnsweredAsByRedis(int leaders) {
+    spreadOver(leaders);
     try (Target judge = new RespTarget("127.0.0.1", redis.port()); Target tested = connect("default")) {
       assertAlike(judge, tested, Grammars.allTypes(WORDS, Payloads.of(judge)));
     }
   }
 
-  @Test
-  void transactionsAreAnsweredAsByRedis() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void transactionsAreAnsweredAsByRedis(int leaders) {
+    spreadOver(leaders);
     try (Target judge = new RespTarget("127.0.0.1", redis.port()); Target tested = connect("default")) {
       assertAlike(judge, tested, TransactionGrammar.around(WORDS,
           Grammars.strings(WORDS).and(Grammars.keys(WORDS, Payloads.of(judge)))));
     }
   }
 
-  @Test
-  void scriptsWithUndeclaredKeysAreAnsweredAsByOneSlot() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void scriptsWithUndeclaredKeysAreAnsweredAsByOneSlot(int leaders) {
+    spreadOver(leaders);
     try (Target judge = new ScriptTarget(connect("single"));
         Target tested = new ScriptTarget(connect("default"))) {
       assertAlike(judge, tested, Grammars.allTypes(WORDS, List.of(new byte[1])));
+    }
+  }
+
+  private void spreadOver(int leaders) {
+    if (leaders == 1) {
+      cluster.placeOn(1);
     }
   }
 

@@ -1,10 +1,12 @@
 package io.pika.node.server;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.node.coordinator.Coordinator;
 import io.pika.node.coordinator.Environment;
 import io.pika.node.coordinator.KeyTransfers;
+import io.pika.node.coordinator.OnePhaseCommit;
 import io.pika.node.coordinator.Procedure;
 import io.pika.node.coordinator.Recovery;
 import io.pika.node.coordinator.RecoveryLoop;
@@ -24,6 +26,7 @@ import io.pika.node.engine.task.Block;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.idle.TableActivity;
 import io.pika.node.isolation.WorkerShares;
+import io.pika.node.server.connection.PendingReply;
 import io.pika.node.server.local.CommandBatch;
 import io.pika.node.server.local.LoneTask;
 import io.pika.node.server.local.SlotJobs;
@@ -39,6 +42,7 @@ import io.pika.proxy.routing.ReplySink;
 import io.pika.proxy.routing.Router;
 import java.nio.BufferUnderflowException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Wires a node's coordinator and recovery, and decides on which node a client's transaction runs. */
@@ -47,7 +51,7 @@ final class CrossSlotTransactions implements AutoCloseable {
   /** Most of their time is spent waiting for participants. One table may use half, as in every pool of workers. */
   private static final int THREADS = 128;
   private static final int TENANT_THREADS = 16;
-  /** A connection has one transaction at a time. */
+
   private static final int MAX_WAITING = 32_768;
   private static final int HEAP_SHARE = 4;
 
@@ -60,6 +64,7 @@ final class CrossSlotTransactions implements AutoCloseable {
   private final WorkerShares shares;
   private final Relay relay;
   private final Coordinator coordinator;
+  private final @Nullable OnePhaseCommit onePhase;
   private final KeyTransfers transfers;
   private final List<RecoveryLoop> recovery;
   private final Workers shortRuns = new Workers("transactions", THREADS, MAX_WAITING);
@@ -84,6 +89,8 @@ final class CrossSlotTransactions implements AutoCloseable {
         parts.clock(), stats);
     TransactionMemory memory = new TransactionMemory(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     this.coordinator = new Coordinator(node, this::offer, memory, parts.random().nextLong());
+    this.onePhase = parts.engine().executor()
+        .map(executor -> new OnePhaseCommit(node, executor.severalSlots(), memory, this::offer)).orElse(null);
     this.transfers = new KeyTransfers(node, memory, parts.random().nextLong());
     this.recovery = parts.engine().executor().stream()
         .map(executor -> new RecoveryLoop(new UnfinishedTransactions(executor), new Recovery(node))).toList();
@@ -111,34 +118,46 @@ final class CrossSlotTransactions implements AutoCloseable {
     }
     Request transaction = Block.onHeap(request);
     request.release();
-    if (!table.isServerless() && parts.engine().executor().isPresent()) {
-      coordinate(table.id(), transaction, TIMEOUT_MS, null, sink);
+    Procedure procedure = table.isServerless() || onePhase == null ? null : parse(transaction);
+    CompletableFuture<?> earlier = client instanceof PendingReply place
+        ? place.earlierTransactions()
+        : Submission.NOTHING_EARLIER;
+    if (procedure != null && !isAllOnAnotherNode(table, procedure)) {
+      coordinate(table.id(), procedure, TIMEOUT_MS, null, sink, earlier);
     } else {
-      Thread.ofVirtual().start(() -> sink.reply(forward(table, transaction, protocol)));
+      long workMs = procedure == null ? 0 : TIMEOUT_MS;
+      var _ = earlier.thenRun(
+          () -> Thread.ofVirtual().start(() -> sink.reply(forward(table, transaction, protocol, workMs))));
     }
   }
 
-  /** A gateway runs no tenant's scripts, so the leader of the first key coordinates. */
-  private Reply forward(Table table, Request transaction, int protocol) {
+  /** A script may use any key of its table. */
+  private boolean isAllOnAnotherNode(Table table, Procedure procedure) {
+    int home = onePhase == null ? SlotRange.NO_LEADER : onePhase.home(table, procedure);
+    return home != SlotRange.NO_LEADER && home != parts.self()
+        && (procedure.script() == 0 || table.ranges().stream().allMatch(range -> range.leader() == home));
+  }
+
+  /** The leader of the first key coordinates: a gateway runs no tenant's scripts, and a node with all slots needs no messages. */
+  private Reply forward(Table table, Request transaction, int protocol, long workMs) {
     Procedure procedure = parse(transaction);
     if (procedure == null) {
       return CommandBatch.NOT_BOUND;
     }
     byte[] key = procedure.keys().isEmpty() ? new byte[0] : procedure.keys().getFirst();
-    return router.callLeader(table, key, TransactionFrames.run(transaction), protocol);
+    return router.callLeader(table, key, TransactionFrames.run(transaction), protocol, workMs);
   }
 
   private void coordinateForwarded(int table, Request transaction, long timeoutMs, @Nullable ReplayHome home,
       ReplySink gateway) {
     ReplySink sink = requests.admit(transaction, gateway);
     if (sink != null) {
-      coordinate(table, transaction, timeoutMs, home, sink);
+      coordinate(table, parse(transaction), timeoutMs, home, sink, Submission.NOTHING_EARLIER);
     }
   }
 
-  private void coordinate(int table, Request transaction, long timeoutMs, @Nullable ReplayHome home,
-      ReplySink sink) {
-    Procedure procedure = parse(transaction);
+  private void coordinate(int table, @Nullable Procedure procedure, long timeoutMs, @Nullable ReplayHome home,
+      ReplySink sink, CompletableFuture<?> earlier) {
     if (procedure == null) {
       sink.reply(CommandBatch.NOT_BOUND);
       return;
@@ -151,7 +170,12 @@ final class CrossSlotTransactions implements AutoCloseable {
         : timeoutMs;
     Submission.Timeouts timeouts = new Submission.Timeouts(timeoutMs, leaderMs,
         shares.isConfined(table) ? luaMs : Math.max(luaMs, TIMEOUT_MS));
-    coordinator.submit(new Submission(table, procedure, timeouts, home, sink));
+    Submission submission = new Submission(table, procedure, timeouts, home, sink, earlier);
+    if (onePhase == null) {
+      coordinator.submit(submission);
+    } else {
+      onePhase.submit(submission, coordinator::submit);
+    }
   }
 
   private @Nullable Procedure parse(Request transaction) {

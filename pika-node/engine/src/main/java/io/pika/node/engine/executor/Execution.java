@@ -136,8 +136,9 @@ final class Execution {
     try {
       batch.bound(steps);
       batch.expect(tasks.size(), requestBytes(tasks));
-      ColdKeys cold = prefetch(tasks, refused, batch);
-      if (cold != null && !tasks.getFirst().waits()) {
+      // Tasks that are back from the disk readers have been prefetched already.
+      ColdKeys cold = tasks.getFirst().waits() ? null : prefetch(tasks, refused, batch);
+      if (cold != null) {
         return Executed.nothing(cold);
       }
       RunResult ran = runAll(tasks, refused, replies, batch, turn, noWrites, refusals);

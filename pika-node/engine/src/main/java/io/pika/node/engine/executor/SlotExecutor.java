@@ -3,6 +3,7 @@ package io.pika.node.engine.executor;
 import io.pika.node.engine.replay.ReplyLog;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.spi.Leadership;
+import io.pika.node.engine.spi.LocalSlots;
 import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.Block;
 import io.pika.node.engine.task.KeyHandler;
@@ -76,6 +77,7 @@ public final class SlotExecutor {
   private final BlockedClientService blocked;
   private final MissRetries retries = new MissRetries(this);
   private volatile IntToLongFunction timeLimitMs = table -> 0;
+  private final ColdBatches coldBatches = new ColdBatches();
   private final ReplyLog replies = new ReplyLog();
   private final BlockedClients parking = new BlockedClients(replies);
   private final HotKeys hotKeys = new HotKeys(System::nanoTime,
@@ -160,6 +162,10 @@ public final class SlotExecutor {
         && answers.admitsFastPath(table, slot) && locks.isKnownUnlocked(batch, table, slot, epoch);
   }
 
+  public LocalSlots severalSlots() {
+    return new MultiSlotRunner(this, parking);
+  }
+
   /** For what is no command's batch. */
   public SingleSlotRunner oneSlot() {
     return oneSlot;
@@ -213,14 +219,15 @@ public final class SlotExecutor {
    * @return how many were taken; what is left is for each client's own run
    */
   public int runTogether(List<SlotTask> tasks) {
-    if (isLong(tasks.getFirst()) || room.mustBeAwaited(tasks)) {
+    if (isLong(tasks.getFirst()) || room.mustBeAwaited(tasks)
+        || (readers != null && coldBatches.isLikelyCold())) {
       return 0;
     }
     List<SlotTask> piece = part(tasks, 0, bounded(tasks));
     Reply.Err noWrites = room.refusal(piece);
     int[] stripes = stripes(piece);
     return gates.lock(stripes) == StripeGates.OPEN
-        ? runLocked(piece, stripes, new HashMap<>(), noWrites, null).taken()
+        ? coldBatches.ran(runLocked(piece, stripes, new HashMap<>(), noWrites, null).taken())
         : 0;
   }
 

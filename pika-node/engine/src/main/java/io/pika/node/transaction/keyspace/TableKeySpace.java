@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +54,14 @@ public final class TableKeySpace implements KeySpace, AutoCloseable {
   /** The encoded {@link WriteSet} of each written slot. All of these slots are locked. */
   public SortedMap<Integer, byte[]> writeSets() {
     SortedMap<Integer, byte[]> encoded = new TreeMap<>();
-    journal.bySlot().forEach(
-        (slot, writes) -> encoded.put(slot, new WriteSet(collections.declare(writes), writes).encode()));
+    forEachWriteSet((slot, writes) -> encoded.put(slot, writes.encode()));
     return encoded;
+  }
+
+  /** The same without encoding, in the order of the slots. */
+  public void forEachWriteSet(BiConsumer<Integer, WriteSet> action) {
+    journal.bySlot()
+        .forEach((slot, writes) -> action.accept(slot, new WriteSet(collections.declare(writes), writes)));
   }
 
   /** Returns the transaction's memory to the node. */

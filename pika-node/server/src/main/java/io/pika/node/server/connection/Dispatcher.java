@@ -23,12 +23,14 @@ import io.pika.proxy.protocol.StreakRequests;
 import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.protocol.Support;
 import io.pika.proxy.routing.Router;
+import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -208,7 +210,7 @@ public final class Dispatcher {
   }
 
   Next dispatch(ClientConnection connection, Request request) {
-    if (connection.replies().isBehindBarrier()) {
+    if (connection.replies().isBehindBarrier() && !connection.replies().window.hasRoom()) {
       return Next.WHEN_ALL_ANSWERED;
     }
     Session session = connection.session();
@@ -263,7 +265,8 @@ public final class Dispatcher {
         || command == Command.CONFIG || OtherDatabase.isNamedBy(request)
         || BlockingDispatcher.mayWait(request) || Observers.starts(request);
     boolean mayCrossSlots = !alone && transactions.mayCrossSlots(connection, request);
-    if (mayCrossSlots && !connection.replies().isAllAnswered()) {
+    Supplier<@Nullable BitSet> slots = mayCrossSlots ? Transactions.slotsOf(connection, request) : null;
+    if (mustAwaitEarlier(connection.replies(), command, slots)) {
       return Next.WHEN_ALL_ANSWERED;
     }
     if (alone && !connection.replies().isEmpty() || overSlots && connection.replies().isUnsettled()
@@ -286,14 +289,19 @@ public final class Dispatcher {
     Request taken = BlockingDispatcher.mayWait(request) ? detach(request) : request;
     PendingReply reply = connection.expectReply(taken).prepaid(meter.takePrepaid());
     if (mayCrossSlots) {
-      // Unlike Next.WAIT, this costs nothing unless the client has sent more.
-      connection.replies().setBarrier();
+      setBarrier(connection);
+      reply.transaction(connection.replies().window.nextPlace());
     }
     boolean observed = observers.watch(session);
     if (observed) {
       observers.observe(connection, taken);
     }
     splitter.run(target, connection, taken, reply);
+    if (slots != null && reply.reply() == null) {
+      connection.replies().window.addRunning(slots.get());
+    } else if (slots != null) {
+      connection.replies().window.addFinished();
+    }
     if (command == Command.QUIT) {
       return Next.CLOSE;
     }
@@ -302,6 +310,27 @@ public final class Dispatcher {
       return Next.FOLLOW;
     }
     return waits || overSlots && !connection.replies().isSettledBy(reply) ? Next.WAIT : Next.GO_ON;
+  }
+
+  /** @param slots null unless the request may be a cross-slot transaction */
+  private static boolean mustAwaitEarlier(ReplyQueue replies, Command command,
+      @Nullable Supplier<@Nullable BitSet> slots) {
+    if (!replies.isBehindBarrier()) {
+      return slots != null && !replies.isAllAnswered();
+    }
+    return slots == null ? command != Command.MULTI : !replies.window.admits(slots);
+  }
+
+  /** Unlike {@link Next#WAIT}, this costs nothing unless the client has sent more. A serverless table replays one transaction at a time. */
+  private static void setBarrier(ClientConnection connection) {
+    ReplyQueue replies = connection.replies();
+    Table table = connection.table();
+    if (table == null || table.isServerless()) {
+      replies.window.close();
+    } else if (!replies.isBehindBarrier()) {
+      replies.window.open();
+    }
+    replies.setBarrier();
   }
 
   private boolean needsTurn(ClientConnection connection) {

@@ -3,12 +3,14 @@ package io.pika.node.server.connection;
 import static java.util.Objects.requireNonNull;
 
 import io.pika.node.quota.ConnectionMeter;
+import io.pika.node.server.session.TransactionWindow;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestUnits;
 import io.pika.proxy.routing.ReplySink;
 import io.pika.proxy.routing.RouteErrors;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,7 @@ public final class PendingReply implements ReplySink {
   /** Null if running the request again is enough. */
   private @Nullable Runnable afterSwitch;
   private WakeOrder.@Nullable Turn turn;
+  private TransactionWindow.@Nullable Place transaction;
 
   /** Told when the reply is there, on the thread that brings it. */
   interface Heard {
@@ -64,6 +67,10 @@ public final class PendingReply implements ReplySink {
       return;
     }
     Reply told = answer instanceof Reply.Err error ? error.forCommand(request.command()) : answer;
+    // First, so that whoever sees the reply finds the next transaction free to run.
+    if (transaction != null) {
+      transaction.ended().complete(true);
+    }
     reply = told;
     heard.replied(told);
     endTurn();
@@ -102,6 +109,15 @@ public final class PendingReply implements ReplySink {
   /** Makes this request the only one that its connection runs; false if others are in flight. On the connection's event loop. */
   public boolean tryBarrier() {
     return heard instanceof ReplyQueue queue && queue.tryBarrier(this);
+  }
+
+  void transaction(TransactionWindow.Place place) {
+    transaction = place;
+  }
+
+  /** Completes when the cross-slot transactions that its connection began before it have ended. */
+  public CompletableFuture<?> earlierTransactions() {
+    return (transaction == null ? TransactionWindow.Place.NONE : transaction).earlier();
   }
 
   PendingReply prepaid(long units) {

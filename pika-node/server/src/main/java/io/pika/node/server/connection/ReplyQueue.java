@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.pika.node.notification.pubsub.Message;
 import io.pika.node.quota.ConnectionMeter;
 import io.pika.node.server.session.Session;
+import io.pika.node.server.session.TransactionWindow;
 import io.pika.proxy.protocol.PieceSource;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
@@ -82,6 +83,8 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   private @Nullable ByteBuf out;
   /** The number of a request that later ones must not overtake; 0 if there has been none. */
   private long barrier;
+  /** The exceptions to the barrier. */
+  final TransactionWindow window = new TransactionWindow();
   /** The first of the replies, on its way in pieces; null: it is not. */
   private @Nullable LongReplyFetch fetch;
 
@@ -127,6 +130,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
     if (pending.peekLast() == place
         && pending.stream().allMatch(other -> other == place || other.reply() != null)) {
       setBarrier();
+      window.close();
     }
     return isBehindBarrier();
   }

@@ -7,6 +7,7 @@ import io.pika.core.model.Table;
 import io.pika.node.command.args.CopyOptions;
 import io.pika.node.command.args.OtherDatabase;
 import io.pika.node.command.generic.OneSlotTableCommands;
+import io.pika.node.command.script.UserScript;
 import io.pika.node.engine.task.Transaction;
 import io.pika.node.server.auth.TableAccess;
 import io.pika.node.server.session.Session;
@@ -22,9 +23,13 @@ import io.pika.proxy.protocol.Scope;
 import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.routing.ReplySink;
 import io.pika.proxy.routing.RouteErrors;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +113,29 @@ public final class Transactions {
         : routes.mayCrossSlots(table, request);
   }
 
+  /**
+   * The slots of a cross-slot transaction, which are computed on demand, also once it has begun. They are null unless its keys are all that it
+   * depends on and changes: scripts, for example, can publish.
+   */
+  static Supplier<@Nullable BitSet> slotsOf(ClientConnection connection, Request request) {
+    Table table = connection.table();
+    TransactionQueue queue = connection.session().queue();
+    if (table == null || connection.session().watched() != null) {
+      return () -> null;
+    }
+    if (queue != null) {
+      return () -> queue.usesOnlyItsKeys() ? slotsOf(table, queue.keys().stream()) : null;
+    }
+    return () -> UserScript.isScript(request) || request.command() == Command.SORT
+        || request.command() == Command.SORT_RO
+            ? null
+            : slotsOf(table, Arrays.stream(KeyFinder.keyPositions(request)).mapToObj(request::arg));
+  }
+
+  private static BitSet slotsOf(Table table, Stream<byte[]> keys) {
+    return keys.mapToInt(table::slotOf).collect(BitSet::new, BitSet::set, BitSet::or);
+  }
+
   /** A request that was refused before it came here; EXEC itself ends the transaction with it. */
   Reply.Err rejected(Session session, @Nullable Command command, Reply.Err refusal) {
     TransactionQueue queue = session.queue();
@@ -172,6 +200,7 @@ public final class Transactions {
     }
     if (row.scope() == Scope.TABLE && table.slots() > 1) {
       queue.markCrossSlot();
+      queue.markMayEscalate();
     } else if (mayCrossSlots(connection, request)) {
       queue.markMayEscalate();
     }

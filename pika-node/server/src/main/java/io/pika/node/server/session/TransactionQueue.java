@@ -161,6 +161,10 @@ public final class TransactionQueue {
     return mayEscalate;
   }
 
+  public boolean usesOnlyItsKeys() {
+    return !mayEscalate && !hasScripts && !runsOnSession();
+  }
+
   public boolean hasScripts() {
     return hasScripts;
   }

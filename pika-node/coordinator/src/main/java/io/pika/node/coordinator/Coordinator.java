@@ -25,6 +25,7 @@ public final class Coordinator {
   private final long id;
   private final AtomicLong sequence = new AtomicLong();
   private final Contention contention = new Contention();
+  private final UndeclaredKeys undeclared = new UndeclaredKeys();
   private final Completions completions;
   private final LockRenewer renewer;
 
@@ -46,7 +47,23 @@ public final class Coordinator {
 
   /** Does not block. */
   public void submit(Submission submission) {
-    new Running(submission).enqueue();
+    if (submission.earlier().isDone() || !isContended(submission)) {
+      new Running(submission).enqueue();
+    } else {
+      submitInTurn(submission);
+    }
+  }
+
+  /** Locks that are taken ahead of their turn would delay the competitors. */
+  private boolean isContended(Submission submission) {
+    Table table = node.topology().table(submission.table());
+    long nowMs = node.timer().nowMs();
+    return table == null || submission.procedure().keys().stream()
+        .anyMatch(key -> contention.isContended(table.id(), table.slotOf(key), nowMs));
+  }
+
+  private void submitInTurn(Submission submission) {
+    var _ = submission.earlier().thenRun(() -> new Running(submission).enqueue());
   }
 
   /** One transaction across its attempts. */
@@ -60,9 +77,7 @@ public final class Coordinator {
     Running(Submission submission) {
       this.submission = submission;
       this.plan = new LockPlan(submission, node.timer().nowMs());
-      if (submission.home() != null) {
-        plan.slots.add(submission.home().slot());
-      }
+      plan.predicted = undeclared.predict(submission);
     }
 
     void enqueue() {
@@ -113,7 +128,7 @@ public final class Coordinator {
       renewer.add(locks);
       try {
         return new Attempt(calls, submission, locks, memory).run(length,
-            new TwoPhaseCommit(calls, submission, locks, completions));
+            new TwoPhaseCommit(calls, submission, locks, completions), undeclared);
       } finally {
         renewer.remove(locks);
         locks.releaseAll();
@@ -121,7 +136,18 @@ public final class Coordinator {
     }
 
     private void aborted(AbortException.Reason reason) {
+      if (!plan.predicted.isEmpty()) {
+        // The obstacle may be a slot that this run does not need.
+        plan.lockOnlyHome();
+        node.stats().restarts.increment();
+        enqueue();
+        return;
+      }
       switch (reason) {
+        case AbortException.Early _ -> {
+          node.stats().restarts.increment();
+          submitInTurn(submission);
+        }
         case AbortException.Touched _ -> submission.sink().reply(Reply.NULL_ARRAY);
         case AbortException.Refused(Reply.Err error) -> fail(submission.procedure().refusal().apply(error));
         case AbortException.Blocked(int slot) -> {

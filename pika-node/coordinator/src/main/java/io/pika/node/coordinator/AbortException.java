@@ -23,6 +23,9 @@ final class AbortException extends RuntimeException {
   /** A participant refuses the transaction, and a restart would not help. */
   record Refused(Reply.Err error) implements Reason {}
 
+  /** An earlier transaction of its pipeline is still running, and may be waiting for one that needs these locks. */
+  record Early() implements Reason {}
+
   /** A watched key has changed. */
   record Touched() implements Reason {}
 

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** What one node's coordinator and recovery have counted. Thread-safe. */
 public final class TransactionStats implements MeterBinder {
   final LongAdder restarts = new LongAdder();
+  final LongAdder onePhase = new LongAdder();
   final LongAdder aborted = new LongAdder();
   final LongAdder unknown = new LongAdder();
   final LongAdder recovered = new LongAdder();
@@ -16,6 +17,8 @@ public final class TransactionStats implements MeterBinder {
   public void bindTo(MeterRegistry registry) {
     bind(registry, "pika_transaction_restarts", restarts,
         "Restarts of cross-slot transactions after a lock conflict or a leader change");
+    bind(registry, "pika_transaction_one_phase_commits", onePhase,
+        "Cross-slot transactions that ran on this node alone, without two-phase commit");
     bind(registry, "pika_transaction_aborts", aborted,
         "Cross-slot transactions that failed at a limit or an unavailable slot");
     bind(registry, "pika_transaction_unknown_outcomes", unknown,

@@ -7,6 +7,7 @@ import io.pika.node.transaction.protocol.Response;
 import io.pika.proxy.protocol.Reply;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,10 @@ final class TwoPhaseCommit {
   /** The longest wait for an outcome. A later "aborted" could come from a primary that has committed and forgotten it. */
   static final long MAX_DECISION_MS = 30_000;
 
+  /** How long locks are held for the earlier transactions of a pipeline. */
+  private static final long TURN_MS = 20;
+
+  private final CompletableFuture<?> earlier;
   private final SlotCalls calls;
   private final Environment node;
   private final LockSet locks;
@@ -26,6 +31,7 @@ final class TwoPhaseCommit {
   private final long timeoutMs;
 
   TwoPhaseCommit(SlotCalls calls, Submission submission, LockSet locks, Completions completions) {
+    this.earlier = submission.earlier();
     this.calls = calls;
     this.node = calls.node();
     this.locks = locks;
@@ -40,6 +46,10 @@ final class TwoPhaseCommit {
    * @throws AbortException it has not committed, and never will
    */
   Reply run(SortedMap<Integer, byte[]> writes, Reply reply) {
+    if (!writes.keySet().containsAll(locks.slots())) {
+      // The vote releases the slots that were only read.
+      awaitTurn();
+    }
     if (writes.isEmpty()) {
       vote(List.copyOf(locks.slots()), this::release);
       return reply;
@@ -53,6 +63,7 @@ final class TwoPhaseCommit {
               ? new Message.Prepare(calls.id(), token(slot), primary.slot(), locks.nowMs(),
                   writesOf.apply(slot))
               : release(slot));
+      awaitTurn();
       Message.Decide decide = new Message.Decide(calls.id(), token(primary.slot()), participants,
           calls.table().slots(), locks.nowMs(),
           writesOf.apply(primary.slot()), completions.takeForgettable(primary));
@@ -72,6 +83,15 @@ final class TwoPhaseCommit {
           }
         });
     return reply;
+  }
+
+  private void awaitTurn() {
+    if (!earlier.isDone()) {
+      node.transport().await(earlier, TURN_MS);
+    }
+    if (!earlier.isDone()) {
+      throw new AbortException(new AbortException.Early());
+    }
   }
 
   /** Keeps one of the two phases off the network where possible. */

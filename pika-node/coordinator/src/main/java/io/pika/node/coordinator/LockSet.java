@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +51,8 @@ final class LockSet implements SlotReader {
     this.plan = plan;
     this.contention = contention;
     Procedure procedure = plan.submission.procedure();
-    this.keys = procedure.keys().stream().collect(Collectors.groupingBy(calls.table()::slotOf));
+    this.keys = Stream.concat(procedure.keys().stream(), plan.predicted.stream())
+        .collect(Collectors.groupingBy(calls.table()::slotOf));
     this.watched = procedure.watched().stream()
         .collect(Collectors.groupingBy(each -> calls.table().slotOf(each.key()),
             Collectors.mapping(each -> new Message.WatchedKey(Bytes.of(each.key()), each.stamp()),

@@ -21,15 +21,15 @@ final class Attempt {
   }
 
   /** @throws AbortException nothing was changed */
-  Reply run(RunLength length, TwoPhaseCommit commit) {
+  Reply run(RunLength length, TwoPhaseCommit commit, UndeclaredKeys undeclared) {
     while (true) {
       locks.acquire();
       requireWatchesUnexpired();
       long endMs = node.timer().nowMs() + submission.timeouts().runMs();
       try (TableKeySpace keys = open(locks.nowMs())) {
         locks.declaredSlots().forEach(slot -> keys.preload(slot, locks.lockOf(slot).results().array()));
-        Reply reply = new MeteredKeySpace(keys, length, () -> requireBefore(endMs))
-            .run(submission.procedure());
+        Reply reply = undeclared.run(submission,
+            new MeteredKeySpace(keys, length, () -> requireBefore(endMs)));
         return commit.run(keys.writeSets(), reply);
       } catch (AbortException aborted) {
         if (!(aborted.reason() instanceof AbortException.Yielded)) {

@@ -3,8 +3,6 @@ package io.pika.node.coordinator;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.TooMuchWorkException;
 import io.pika.node.store.api.WrappedKeySpace;
-import io.pika.proxy.protocol.RefusalException;
-import io.pika.proxy.protocol.Reply;
 
 /** Runs a procedure within its time limit. A short run also has bounded work, as on an event loop, so its scripts need no thread of their own. */
 final class MeteredKeySpace extends WrappedKeySpace {
@@ -19,17 +17,6 @@ final class MeteredKeySpace extends WrappedKeySpace {
     super(keys);
     this.length = length;
     this.checkTime = checkTime;
-  }
-
-  /** A refused procedure leaves no writes. */
-  Reply run(Procedure procedure) {
-    KeySpace.Savepoint start = savepoint();
-    try {
-      return procedure.body().apply(this);
-    } catch (RefusalException refused) {
-      start.takeBack();
-      return refused.reply();
-    }
   }
 
   /** Every command of a MULTI or script begins with one. */
