@@ -874,6 +874,14 @@ paths:
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}]
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/jobs/{job}/priority:
+    parameters: [{name: job, in: path, required: true, schema: {type: integer}}]
+    post:
+      summary: Choose whether a move, split, backup or restore yields to clients
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [priority], properties: {priority: {type: string, enum: [clients, speed]}}}}}}
+      responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/jobs/{job}/cancel:
     parameters: [{name: job, in: path, required: true, schema: {type: integer}}]
     post:
@@ -1638,6 +1646,20 @@ components:
         work: {type: object, description: Progress of a backup or restore, properties: {done: {type: integer}, total: {type: integer}, unit: {type: string}}}
         result: {type: object, description: "For a branch or recovery, `at` is the time that the table reaches", additionalProperties: {type: string}}
         etaSeconds: {type: integer, description: Estimated time remaining}
+        priority: {type: string, enum: [clients, speed], description: Set while a job with background work runs}
+        heldBack:
+          type: array
+          description: Where admission control is slowing the job down
+          items:
+            type: object
+            properties:
+              nodeId: {type: integer}
+              work: {type: string, enum: [copy, full-sync, backup]}
+              reason: {type: string, enum: [clients, rate-limit]}
+              seconds: {type: integer, description: How long it has been held back}
+              cpuPercent: {type: integer, description: "For reason clients: its share of one core"}
+              loopDelayMicros: {type: integer, description: "For reason clients: how long the node's event loops wait when they are late"}
+              bytesPerSecond: {type: integer, description: "For reason rate-limit: repl-copy-rate"}
         by: {type: string, description: Name of the token}
         createdAt: {type: string, format: date-time}
         finishedAt: {type: string, format: date-time}

@@ -192,6 +192,7 @@ export const moves = {
 export const jobs = {
   page: (query: { before?: number; status?: JobStatus; table?: string; limit?: number }) => get<{ jobs: Job[]; next?: number }>('/jobs', query),
   one: (job: number) => get<Job>(`/jobs${path(job)}`),
+  prefer: (job: number, priority: Job['priority']) => post<Job>(`/jobs${path(job)}/priority`, { priority }),
   control: (job: number, order: 'pause' | 'resume' | 'cancel') => post<Job>(`/jobs${path(job)}/${order}`),
 };
 

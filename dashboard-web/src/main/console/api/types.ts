@@ -169,6 +169,8 @@ export interface Job {
   progress: string;
   steps: JobStep[];
   controls?: ('pause' | 'resume' | 'cancel')[];
+  priority?: 'clients' | 'speed';
+  heldBack?: { nodeId: number; work: string; reason: 'clients' | 'rate-limit'; seconds: number; cpuPercent: number; bytesPerSecond: number }[];
   slots?: { done: number; total: number };
   bytes?: { done: number; total: number; perSecond: number };
   work?: { done: number; total: number; unit: string };

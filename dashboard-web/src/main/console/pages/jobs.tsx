@@ -7,7 +7,7 @@ import { withLocalTimes } from '../derive/times';
 import { useAsked } from '../live/asked';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
-import { Controls, isUnderWay, JOB_TONES, partDone, Progress } from '../ui/job-line';
+import { Controls, isUnderWay, JOB_TONES, partDone, Priority, Progress } from '../ui/job-line';
 import { Answer, Badge, Bar, Button, Card, Page, Quiet, Switch } from '../ui/parts';
 import { Link, to } from '../ui/route';
 import { Rows } from '../ui/rows';
@@ -70,6 +70,7 @@ export function JobPage({ id }: { id: number }) {
         <div><dt>{t('started')}</dt><dd>{say.clock(job.createdAt)}</dd></div>
         <div><dt>{t('took')}</dt><dd>{job.finishedAt ? took(job.createdAt, job.finishedAt) : '–'}</dd></div>
       </dl>
+      <Priority job={job} />
       <Card title={t('job.steps')}>
         <ol class="steps">
           {job.steps.map((step) => (

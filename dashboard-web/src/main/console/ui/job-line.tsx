@@ -5,7 +5,7 @@ import type { Tone } from '../derive/health';
 import { jobTitle } from '../words/jobs';
 import { say, t } from '../words/words';
 import { useOrder } from './orders';
-import { Bar, Button, For } from './parts';
+import { Bar, Button, Card, For } from './parts';
 import { Link, to } from './route';
 
 export const JOB_TONES: Record<Job['status'], Tone> = { running: 'quiet', paused: 'warning', cancelling: 'warning', done: 'good', failed: 'error', cancelled: 'quiet' };
@@ -40,7 +40,26 @@ export function Progress({ job }: { job: Job }) {
   if (job.slots) words.push(t('job.slots', { done: job.slots.done, total: job.slots.total }));
   if (job.bytes && job.status === 'running') words.push(t('job.speed', { bytes: say.bytes(job.bytes.perSecond) }));
   if (job.etaSeconds !== undefined && job.status === 'running') words.push(t('job.left', { time: say.duration(job.etaSeconds) }));
+  if (job.heldBack?.length) words.push(t('job.held'));
   return <div class="progress"><Bar part={partDone(job)} tone="good" /><small>{words.join(' · ')}</small></div>;
+}
+
+/** Where and why admission control slows a job down, and the operator's choice between clients and speed. */
+export function Priority({ job }: { job: Job }) {
+  const other = job.priority === 'speed' ? 'clients' : 'speed';
+  const [order, state] = useOrder((priority: Job['priority']) => jobs.prefer(job.id, priority));
+  if (!job.priority) return null;
+  return (
+    <Card title={t('job.priority')}>
+      <p>{t(`job.priority.${job.priority}`)}</p>
+      {job.heldBack?.map((held) => (
+        <p class="notice" key={`${String(held.nodeId)} ${held.work}`}>
+          {t(`job.held.${held.reason}`, { node: held.nodeId, time: say.duration(held.seconds), share: say.percent(held.cpuPercent / 100), bytes: say.bytes(held.bytesPerSecond) })}
+        </p>
+      ))}
+      <For role="operator"><p><Button busy={state.busy} onClick={() => void order(other)}>{t(`job.prefer.${other}`)}</Button></p></For>
+    </Card>
+  );
 }
 
 export function Controls({ job }: { job: Job }) {

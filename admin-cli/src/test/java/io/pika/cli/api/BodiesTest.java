@@ -40,7 +40,8 @@ final class BodiesTest {
     var job = new JobBody(1, "backup", "running", "shop", 2, null, null, null, "ann", "then", null, "", "",
         List.of(new JobBody.Step("run", "copy", "running", "now", null)), "0/1", List.of(),
         Map.of("keys", "3"),
-        new JobBody.Work(1, 2, "bytes"), null, 9L);
+        new JobBody.Work(1, 2, "bytes"), null, 9L, "clients",
+        List.of(new JobBody.HeldBack(1, "backup", "clients", 3, 5, 2000, 0)));
     assertThat(read(Call.tree(node).toString(), NodeBody.class)).isEqualTo(node);
     assertThat(read(Call.tree(job).toString(), JobBody.class)).isEqualTo(job);
   }

@@ -87,7 +87,8 @@ final class ManagerRules {
     if (!caller.is(request.getNodeId())) {
       return Optional.empty();
     }
-    HeartbeatRequest.Builder own = request.toBuilder().clearReplicas().clearLetGo().clearWalGroups()
+    HeartbeatRequest.Builder own = request.toBuilder().clearHeldWork().clearReplicas().clearLetGo()
+        .clearWalGroups()
         .clearStorage().clearSizes();
     own.addAllSizes(ofOwnTables(caller, request.getSizesList(), TableSize::getTable));
     own.getLoadBuilder().clearTables()

@@ -51,6 +51,7 @@ import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.AttachmentChanges;
 import io.pika.manager.state.rules.Registration;
+import io.pika.manager.status.JobAdmission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -226,6 +227,9 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
         .addAllCompare(
             isTrusted(term, request.getNodeId()) ? term.reports().comparisons().orders() : List.of())
         .setWaitFor(term.blocker(request))
+        .addAllExpeditedWork(isTrusted(term, request.getNodeId())
+            ? JobAdmission.expeditedOn(term, request.getNodeId())
+            : List.of())
         .putAllWalTransfers(term.serverless().walTransfersOf(request.getNodeId()))
         .build();
   }

@@ -411,7 +411,7 @@ final class Records {
     if (job.successor() != 0) {
       json.put("successor", job.successor());
     }
-    if (job.kind().runsTask()) {
+    if (job.kind().runsTask() || !job.task().values().isEmpty()) {
       write(job.task(), json.putObject("task"));
     }
     return bytes(json);

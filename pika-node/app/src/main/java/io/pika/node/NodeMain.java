@@ -11,6 +11,7 @@ import io.pika.core.settings.ProcessArguments;
 import io.pika.core.settings.ProcessArguments.Switch;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
+import io.pika.node.admission.AdmissionController;
 import io.pika.node.compute.ScratchDirectory;
 import io.pika.node.control.ControlPlane;
 import io.pika.node.control.Ending;
@@ -152,6 +153,7 @@ public final class NodeMain implements AutoCloseable {
             : open(directory, settings, memory, switches.contains(ACCEPT_LOG_DAMAGE), clock),
             topology, promises)
         : openWithoutStore(directory);
+    AdmissionWiring.follow(settings, local.admission);
     if (roles.profile().roles().contains(NodeRole.DATA)) {
       CopyGuard.check(directory, listeners.advertisedHost(settings) + ":" + listeners.peers().getPort());
     }
@@ -193,10 +195,10 @@ public final class NodeMain implements AutoCloseable {
 
   /** The node's directory as the control plane uses it. @param store null if the node's roles need none */
   private record LocalState(@Nullable Store store, IdentityKeeper identity, TableData tables,
-      Positions positions) {
+      Positions positions, AdmissionController admission) {
     static LocalState of(Store store, Topology topology, EpochFences fences) {
       return new LocalState(store, new StoreIdentityKeeper(store), new StoreTables(store),
-          new StorePositions(store, topology, fences));
+          new StorePositions(store, topology, fences), store.admission());
     }
   }
 
@@ -260,11 +262,10 @@ public final class NodeMain implements AutoCloseable {
     if (data != null) {
       startDataPlane(node, data, server, peers, clock);
     }
-    closing(node.roles)
-        .start(new Roles.Node(topology, identity, engine, server, peerServer.stats(), newPeerPool, control,
-            new Credentials(node.secrets.betweenNodes(identity.clusterId()),
-                node.certificates.cluster()),
-            clock, end));
+    startRoles(node,
+        new Roles.Node(topology, identity, engine, server, peerServer.stats(), newPeerPool, control,
+            new Credentials(node.secrets.betweenNodes(identity.clusterId()), node.certificates.cluster()),
+            clock, end, node.local.admission));
     node.facts.replicating(data == null ? List::of : data.replication::report);
     if (data != null) {
       takeOrders(node, data, peers);
@@ -279,6 +280,12 @@ public final class NodeMain implements AutoCloseable {
     LOG.info("node {} serves clients on {}, peers on {}, metrics on {}", self, node.listeners.clients(),
         node.listeners.peers(), node.listeners.admin());
     return shutdown(node, data, peerServer);
+  }
+
+  private void startRoles(Joined node, Roles.Node parts)
+      throws StartException, IOException, InterruptedException {
+    closing(node.roles).start(parts);
+    closing(AdmissionWiring.start(node.roles, parts, node.transport));
   }
 
   private static ClusterSecret peerSecret(Joined node, NodeIdentity identity) {
@@ -303,7 +310,7 @@ public final class NodeMain implements AutoCloseable {
     follow(settings, replication);
     RaftNode raft = closing(
         new RaftNode(new RaftNode.Options(store.identity().nodeId(), node.directory, node.topology, store,
-            raftNetwork, replication.copyRate(), () -> settings.get(NodeSettings.REPL_LOG_SIZE),
+            raftNetwork, () -> settings.get(NodeSettings.REPL_LOG_SIZE),
             node.control::durableVersion, node.control::heartbeatNow)));
     leadership.useRaft(raft);
     SlotExecutor executor = new SlotExecutor(store, node.roles.leadership(leadership),
@@ -319,7 +326,7 @@ public final class NodeMain implements AutoCloseable {
   private void startDataPlane(Joined node, DataPlane data, NodeServer server, PeerPool peers, Clock clock) {
     startBackgroundWork(data.executor, node.roles, clock, node.topology,
         new MemoryLoan(data.executor.store(), node.memory, new ProcessMemory()));
-    data.replication.start(server::requestTimes);
+    data.replication.start();
     closing(new PeerLeaseRenewer(server.self(), node.topology, node.lease, peers, System::nanoTime)).start();
     server.readCopies(data.replication::isFresh);
     if (!node.roles.isCompute()) {
@@ -462,7 +469,7 @@ public final class NodeMain implements AutoCloseable {
   private LocalState openWithoutStore(Path path) throws StartException {
     try {
       StorelessDirectory directory = closing(StorelessDirectory.open(path));
-      return new LocalState(null, directory, directory, directory);
+      return new LocalState(null, directory, directory, directory, new AdmissionController(System::nanoTime));
     } catch (StoreException refused) {
       throw cannotOpen(refused);
     }
@@ -521,12 +528,7 @@ public final class NodeMain implements AutoCloseable {
   private static void follow(Settings settings, Replication replication) {
     replication.keepLog(settings.get(NodeSettings.REPL_LOG_SIZE));
     settings.onChange(NodeSettings.REPL_LOG_SIZE, replication::keepLog);
-    replication.copyRate(settings.get(NodeSettings.REPL_COPY_RATE));
-    settings.onChange(NodeSettings.REPL_COPY_RATE, replication::copyRate);
-    replication.copiesMayCost(settings.get(NodeSettings.REPL_COPY_LATENCY));
-    settings.onChange(NodeSettings.REPL_COPY_LATENCY, replication::copiesMayCost);
-    replication.compareRate(settings.get(NodeSettings.REPL_COMPARE_RATE));
-    settings.onChange(NodeSettings.REPL_COMPARE_RATE, replication::compareRate);
+
   }
 
   private PeerTransport transport(Settings settings, Certificates certificates, IntConsumer end) {

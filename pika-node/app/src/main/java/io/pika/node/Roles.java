@@ -9,6 +9,7 @@ import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
 import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
+import io.pika.node.admission.AdmissionController;
 import io.pika.node.backup.BackupService;
 import io.pika.node.compute.Admission;
 import io.pika.node.compute.BatchedReports;
@@ -101,7 +102,7 @@ final class Roles implements AutoCloseable {
   record Node(Topology topology, NodeIdentity identity, Engine engine, NodeServer server, PeerStats peers,
       Supplier<PeerPool> newPeerPool,
       ControlPlane control,
-      Credentials credentials, Clock clock, IntConsumer end) {}
+      Credentials credentials, Clock clock, IntConsumer end, AdmissionController admission) {}
 
   /** Checks the settings and the ports, before the node registers. */
   Roles(Settings settings, Listeners listeners, Colocation colocation) throws StartException {
@@ -243,7 +244,7 @@ final class Roles implements AutoCloseable {
     BackupService service = new BackupService(
         new BackupService.Options(node.identity().clusterId(), node.topology(), store,
             settings.get(NodeSettings.DIR).resolve("backup"), node.clock(), data, history,
-            storageKeys(node, store)));
+            storageKeys(node, store), node.admission()));
     if (history == null) {
       closers.add(store::close);
     }
@@ -347,7 +348,7 @@ final class Roles implements AutoCloseable {
               settings.get(NodeSettings.STORAGE_CACHE), storageKeys(node, store),
               new HistoryLimit(settings.get(NodeSettings.HISTORY_RATIO),
                   settings.get(NodeSettings.HISTORY_ALLOWANCE))),
-              node.server().meters()));
+              node.server().meters(), node.admission()));
     }
     InetSocketAddress address = new InetSocketAddress(host, profile.servicePort());
     try {
@@ -372,6 +373,11 @@ final class Roles implements AutoCloseable {
     services.add(role);
     metrics.add(role);
     closers.add(role::close);
+  }
+
+  long storageReads() {
+    return services.stream()
+        .mapToLong(role -> role instanceof StorageServer storage ? storage.readCount() : 0).sum();
   }
 
   void transferWalLeadership() {

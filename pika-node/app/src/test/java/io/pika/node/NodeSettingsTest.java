@@ -77,6 +77,8 @@ class NodeSettingsTest {
       repl-copy-rate: 64mb
       repl-copy-latency: 5ms
       repl-compare-rate: 8mb
+      background-latency: 1ms
+      background-min-cpu: 5
       object-store:
       s3-endpoint:
       s3-region:

@@ -194,6 +194,8 @@ class ConsoleIT {
     cluster.api().post("/jobs/" + job + "/pause", Map.of()).good();
     opened.navigate("/jobs/" + job);
     assertThat(opened.locator(".page-head .badge")).hasText("Paused");
+    button(opened, "Prefer speed").click();
+    assertThat(button(opened, "Prefer clients")).isVisible();
     button(opened, "Cancel job").click();
     assertThat(opened.locator(".page-head .badge")).hasText("Cancelled");
   }

@@ -77,6 +77,46 @@ class MoveIT {
   }
 
   @Test
+  void aMoveSaysWhyItIsHeldBackAndAnOperatorCanPreferSpeed() throws Exception {
+    int from = cluster.id(cluster.node(1));
+    int to = cluster.id(cluster.node(2));
+    try (RespConnection client = TestCluster.connect(cluster.node(1), TABLE, "");
+        RespConnection admin = TestCluster.connect(cluster.node(1), "default", "")) {
+      // Enough log that the target needs a full sync.
+      for (int key = 0; key < 12_000; key++) {
+        assertThat(client.call("SET", "large" + key, "x".repeat(20_000))).isEqualTo(RespValue.OK);
+      }
+      assertThat(admin.call("CONFIG", "SET", "repl-copy-rate", "400kb")).isEqualTo(RespValue.OK);
+      long job = order("/moves", Map.of("table", TABLE, "from", from, "to", to));
+      TestCluster.await("the job names the limit", PATIENCE,
+          () -> cluster.api().get("/jobs/" + job).good().get("heldBack").valueStream()
+              .anyMatch(held -> held.get("nodeId").asInt() == from
+                  && held.get("reason").asString().equals("rate-limit")));
+      TestCluster.await("the copy yields to the writer", PATIENCE, () -> cores("copy") > 0);
+
+      cluster.api().post("/jobs/" + job + "/priority", Map.of("priority", "speed")).good();
+      TestCluster.await("only the copy is unlimited", PATIENCE,
+          () -> cores("copy") == 0 && cores("export") > 0);
+      cluster.manager().kill();
+      cluster.manager().start();
+      await(job, "running");
+      assertThat(cluster.api().get("/jobs/" + job).good().get("priority").asString()).isEqualTo("speed");
+
+      assertThat(admin.call("CONFIG", "SET", "repl-copy-rate", "0")).isEqualTo(RespValue.OK);
+      await(job, "done");
+      TestCluster.await("copies yield again", PATIENCE, () -> cores("copy") > 0);
+    }
+    endWithoutError();
+  }
+
+  private double cores(String work) {
+    String series = "pika_background_limit_cores{work=\"" + work + "\"} ";
+    return cluster.node(1).says("/metrics").lines().filter(line -> line.startsWith(series))
+        .mapToDouble(line -> Double.parseDouble(line.substring(series.length()))).findFirst()
+        .orElse(Double.NaN);
+  }
+
+  @Test
   @Soak
   void aMoveIsPausedAndTakenBack() throws Exception {
     int from = cluster.id(cluster.node(1));

@@ -11,6 +11,7 @@ import io.pika.cli.show.Screen;
 import io.pika.manager.rest.body.JobBody;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -88,6 +89,20 @@ public final class JobCommands implements Runnable {
       @Parameters(paramLabel = "ID", description = "Job ID, from job list.") long id)
       throws Exception {
     return tell(manager, output, id, "cancel", "is being cancelled");
+  }
+
+  @Command(name = "prefer", mixinStandardHelpOptions = true, description = {
+      "Choose whether a move, split, backup or restore yields to clients.",
+      "With speed it finishes sooner, and requests may take longer meanwhile."})
+  int prefer(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
+      @Parameters(index = "0", paramLabel = "ID", description = "Job ID, from job list.") long id,
+      @Parameters(index = "1", paramLabel = "PRIORITY", description = "Either speed or clients. Every job starts with clients.") String priority)
+      throws Exception {
+    JsonNode job = manager.api(surroundings).order("POST", "/jobs/" + id + "/priority",
+        Map.of("priority", priority));
+    output.screen(surroundings).done(job,
+        Jobs.title(Bodies.read(job, JobBody.class)) + " now prefers " + priority);
+    return ExitCode.OK;
   }
 
   private int tell(ManagerOptions manager, OutputOptions output, long id, String word, String then)

@@ -7,6 +7,7 @@ import io.pika.manager.rest.body.JobBody;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the manager says about a job, in words. */
@@ -16,6 +17,9 @@ public final class Jobs {
       Column.computed("progress", JobBody.class, Jobs::progress),
       Column.computed("duration", JobBody.class, Jobs::took), Column.of("requested by", "by"),
       Column.of("error", "error"));
+
+  /** Keeps the line short. The JSON has all of them. */
+  private static final int MAX_HOLDS = 2;
 
   private Jobs() {}
 
@@ -27,7 +31,16 @@ public final class Jobs {
 
   /** {@code [####....] 2 of 4, wait for the leaders: node 3 has not answered}. */
   public static String progress(JobBody job) {
-    return job.isOver() ? "" : bar(job) + (job.waiting().isEmpty() ? "" : ": " + job.waiting());
+    return job.isOver()
+        ? ""
+        : bar(job) + (job.waiting().isEmpty() ? "" : ": " + job.waiting()) + heldBack(job);
+  }
+
+  private static String heldBack(JobBody job) {
+    return Stream.ofNullable(job.heldBack()).flatMap(List::stream).limit(MAX_HOLDS)
+        .map(held -> "; held back on node " + held.nodeId()
+            + (held.bytesPerSecond() > 0 ? " by repl-copy-rate" : " for its clients"))
+        .distinct().collect(Collectors.joining());
   }
 
   private static String bar(JobBody job) {

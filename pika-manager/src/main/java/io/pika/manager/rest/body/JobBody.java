@@ -9,7 +9,12 @@ public record JobBody(long id, String kind, String status, @Nullable String tabl
     @Nullable String node, @Nullable Integer nodeId, @Nullable String tables, String by, String createdAt,
     @Nullable String finishedAt, String error, String waiting, List<Step> steps, String progress,
     @Nullable List<String> controls, @Nullable Map<String, String> result, @Nullable Work work,
-    @Nullable Work slots, @Nullable Long etaSeconds) {
+    @Nullable Work slots, @Nullable Long etaSeconds, @Nullable String priority,
+    @Nullable List<HeldBack> heldBack) {
+  /** The reason is {@code clients}, with the CPU share and the loop delay, or {@code rate-limit}, with the limit. */
+  public record HeldBack(int nodeId, String work, String reason, long seconds, int cpuPercent,
+      long loopDelayMicros, long bytesPerSecond) {}
+
   public record Step(String name, String text, String status, @Nullable String startedAt,
       @Nullable String finishedAt) {}
 

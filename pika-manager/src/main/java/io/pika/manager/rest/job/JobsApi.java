@@ -2,14 +2,18 @@ package io.pika.manager.rest.job;
 
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
+import io.pika.manager.rest.http.JsonFields;
 import io.pika.manager.rest.http.Route;
 import io.pika.manager.rest.view.CallerViews;
 import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.access.Role;
+import io.pika.manager.state.job.JobPriority;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStatus;
+import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +27,20 @@ public final class JobsApi {
 
   public List<Route> routes() {
     return List.of(Route.get("/api/v1/jobs", Role.VIEWER, JobsApi::list).forTenants(),
-        Route.get("/api/v1/jobs/{job}", Role.VIEWER, JobsApi::show).forTenants());
+        Route.get("/api/v1/jobs/{job}", Role.VIEWER, JobsApi::show).forTenants(),
+        Route.post("/api/v1/jobs/{job}/priority", Role.OPERATOR, JobsApi::prioritize));
+  }
+
+  private static void prioritize(Call call) throws InterruptedException {
+    call.allowQuery("wait");
+    JsonFields body = call.body();
+    String word = body.text("priority");
+    body.end();
+    JobPriority priority = Arrays.stream(JobPriority.values())
+        .filter(each -> each.name().equalsIgnoreCase(word)).findFirst()
+        .orElseThrow(() -> ApiError.badRequest("invalid_field", "priority must be clients or speed", ""));
+    StateChanges.awaitJob(call,
+        StateChanges.decide(call, new Request.PrioritizeJob(idInPath(call), priority)));
   }
 
   /** The newest first. */

@@ -11,6 +11,7 @@ import io.pika.core.model.RangeChange;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TenantNames;
 import io.pika.core.rpc.HeartbeatRequest;
+import io.pika.core.rpc.HeldWork;
 import io.pika.manager.control.Activities;
 import io.pika.manager.control.Activity;
 import io.pika.manager.control.NodeReports;
@@ -31,6 +32,7 @@ import io.pika.manager.state.job.Move;
 import io.pika.manager.state.job.TaskState;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
+import io.pika.manager.status.JobAdmission;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -149,6 +151,7 @@ public final class Views {
     JobKind kind = job.kind();
     boolean table = kind.isAboutATable();
     boolean node = kind.isAboutANode();
+    boolean yields = job.isRunning() && !kind.backgroundWork().isEmpty();
     boolean task = !kind.canBeHeld() && kind.runsTask();
     String waiting = job.isRunning() ? term.controller().waiting(job.id()) : null;
     long finished = job.steps().stream().filter(step -> step.finishedAtMs() != 0).count();
@@ -160,7 +163,16 @@ public final class Views {
         job.isRunning() ? null : time(job.finishedAtMs()), job.error(), waiting == null ? "" : waiting,
         kind.steps().stream().map(step -> step(job, step)).toList(), finished + "/" + kind.steps().size(),
         task || kind.canBeHeld() ? controls(job) : null, task ? result(job) : null, work, slots,
-        etaSeconds(job, task ? work : slots));
+        etaSeconds(job, task ? work : slots), yields ? word(job.priority()) : null,
+        yields ? JobAdmission.heldBack(term, job).stream().map(Views::heldBack).toList() : null);
+  }
+
+  private static JobBody.HeldBack heldBack(JobAdmission.Held held) {
+    HeldWork work = held.work();
+    return new JobBody.HeldBack(held.node(), work.getKind(),
+        work.getBytesPerSecond() > 0 ? "rate-limit" : "clients",
+        work.getDurationMs() / 1000, work.getCpuPercent(), work.getLoopDelayMicros(),
+        work.getBytesPerSecond());
   }
 
   private static JobBody.Step step(JobRecord job, JobStep step) {

@@ -1,5 +1,6 @@
 package io.pika.manager.state.job;
 
+import io.pika.core.rate.WorkKind;
 import java.util.List;
 
 /** What a job does, and its steps in their order; the first one is carried out with accepting the job. */
@@ -59,6 +60,16 @@ public enum JobKind {
   /** Whether it is as far as its slots are. */
   public boolean movesSlots() {
     return steps.contains(JobStep.MOVE);
+  }
+
+  /** What its nodes do for it under admission control. */
+  public List<WorkKind> backgroundWork() {
+    if (movesSlots() || steps.getLast().repartitions() || this == SET_REPLICATION || this == REMOVE_NODE) {
+      return List.of(WorkKind.COPY, WorkKind.FULL_SYNC);
+    }
+    return this == CREATE_BACKUP || this == VERIFY_BACKUP || this == RESTORE_BACKUP
+        ? List.of(WorkKind.BACKUP)
+        : List.of();
   }
 
   public boolean runsTask() {

@@ -28,6 +28,8 @@ public record JobRecord(long id, JobKind kind, int subject, String name, JobStat
   /** A transaction of etcd takes so many with room for what else changes. */
   public static final int MOST_MOVES = 1000;
   private static final String HOLDS = "holds";
+  /** A hint that earlier releases ignore. */
+  private static final String PREFERS_SPEED = "prefersSpeed";
 
   public JobRecord {
     steps = List.copyOf(steps);
@@ -86,6 +88,16 @@ public record JobRecord(long id, JobKind kind, int subject, String name, JobStat
         ? this
         : with(
             task.with(Map.of(HOLDS, tables.stream().map(String::valueOf).collect(Collectors.joining(" ")))));
+  }
+
+  public JobPriority priority() {
+    return Boolean.parseBoolean(task.values().get(PREFERS_SPEED)) ? JobPriority.SPEED : JobPriority.CLIENTS;
+  }
+
+  public JobRecord withPriority(JobPriority priority) {
+    return priority == priority()
+        ? this
+        : with(task.with(Map.of(PREFERS_SPEED, Boolean.toString(priority == JobPriority.SPEED))));
   }
 
   public JobRecord withOwner(Owner owner) {

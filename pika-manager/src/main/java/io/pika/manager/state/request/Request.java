@@ -22,6 +22,7 @@ import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.access.TenantBounds;
 import io.pika.manager.state.job.JobKind;
+import io.pika.manager.state.job.JobPriority;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.Move;
 import io.pika.manager.state.job.TaskState;
@@ -307,6 +308,8 @@ public sealed interface Request {
 
   /** How a job that moves slots goes on. */
   record HoldJob(long job, Hold hold) implements Request {}
+
+  record PrioritizeJob(long job, JobPriority priority) implements Request {}
 
   /** What an operator says to a job on its way. */
   enum Hold {

@@ -69,6 +69,7 @@ public final class Decider {
       case Request.HandOver handOver -> LeadershipTransfers.decide(state, handOver);
       case Request.Vacate vacate -> LeadershipTransfers.vacate(state, vacate);
       case Request.ChangeRaftRanges change -> RaftTables.change(state, change);
+      case Request.PrioritizeJob choice -> Moving.prioritize(state, choice);
       case Request.HoldJob hold -> Moving.hold(state, hold, nowMs);
       case Request.UndrainNode undrain -> Moving.undrain(state, undrain);
       case Request.FoundCluster found -> found(state, found, nowMs);

@@ -150,9 +150,7 @@ final class Moving {
   static Decision hold(StateView state, Request.HoldJob hold, long nowMs) {
     JobRecord job = state.job(hold.job());
     if (job == null || !job.isRunning()) {
-      return new Decision.Rejected(job == null
-          ? Refusal.notFound("job_not_found", "there is no job " + hold.job(), "")
-          : Refusal.conflict("job_over", "job " + job.id() + " has already finished", ""));
+      return notRunning(state, hold.job());
     }
     if (job.kind().runsTask()) {
       return TaskJobs.hold(state, job, hold.hold(), nowMs);
@@ -194,5 +192,23 @@ final class Moving {
         ? JobStatus.CANCELLED
         : leftOver.isEmpty() ? JobStatus.DONE : JobStatus.FAILED;
     return job.over(how, leftOver, nowMs);
+  }
+
+  static Decision prioritize(StateView state, Request.PrioritizeJob request) {
+    JobRecord job = state.job(request.job());
+    if (job == null || !job.isRunning()) {
+      return notRunning(state, request.job());
+    }
+    return job.kind().backgroundWork().isEmpty()
+        ? new Decision.Rejected(
+            Refusal.conflict("job_has_no_priority", "job " + job.id() + " does not yield to clients",
+                "this works for jobs that copy slots, and for backups and restores"))
+        : new Decision.Accepted(List.of(new Change.JobPut(job.withPriority(request.priority()))), job.id());
+  }
+
+  private static Decision notRunning(StateView state, long job) {
+    return new Decision.Rejected(state.job(job) == null
+        ? Refusal.notFound("job_not_found", "there is no job " + job, "")
+        : Refusal.conflict("job_over", "job " + job + " has already finished", ""));
   }
 }

@@ -83,7 +83,8 @@ final class TaskJobs {
       case Request.SaveTask save -> new Decision.Accepted(
           save.task().equals(job.task())
               ? List.of()
-              : List.of(new Change.JobPut(job.with(save.task()).holding(job.heldTables()))),
+              : List.of(new Change.JobPut(
+                  job.with(save.task()).holding(job.heldTables()).withPriority(job.priority()))),
           job.id());
       case Request.DataRestored data -> new Decision.Accepted(
           List.of(new Change.TablePut(withData(state, target(state, job), data))), job.id());

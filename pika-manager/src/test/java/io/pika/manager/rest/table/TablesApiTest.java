@@ -194,8 +194,15 @@ final class TablesApiTest {
         .isEqualTo("doubling_running");
     String path = "/api/v1/jobs/" + job.path("id").asLong();
     assertThat(post(path + "/pause", "").json().path("status").asString()).isEqualTo("paused");
+    assertThat(job.path("priority").asString()).isEqualTo("clients");
+    assertThat(post(path + "/priority", "{\"priority\":\"fast\"}").json().path("code").asString())
+        .isEqualTo("invalid_field");
+    assertThat(post(path + "/priority", "{\"priority\":\"speed\"}").json().path("priority").asString())
+        .isEqualTo("speed");
     post(path + "/cancel", "");
     assertThat(get(path + "?wait=20").json().path("status").asString()).isEqualTo("cancelled");
+    assertThat(post(path + "/priority", "{\"priority\":\"speed\"}").json().path("code").asString())
+        .isEqualTo("job_over");
     post(TABLES + "?wait=20", "{\"name\":\"most\",\"slots\":16384}");
     assertThat(post(TABLES + "/most/double", "").json().path("code").asString()).isEqualTo("most_slots");
   }

@@ -86,7 +86,8 @@ final class ArchiveReplay {
       }
       manifest.setWalEnd(manifest.getWalEnd() + bytes).clearSlots().addAllSlots(chain.checkpoints());
       manifest.setImage(
-          Images.fold(blocks, manifest.build(), changes, scratch::newPack).applyTo(manifest.getImage()));
+          Images.fold(blocks, manifest.build(), changes, scratch::newPack, () -> progress.advance(0))
+              .applyTo(manifest.getImage()));
     }
   }
 
@@ -146,7 +147,7 @@ final class ArchiveReplay {
       if (merge.isEmpty()) {
         return;
       }
-      manifest.setImage(merge.get().run(blocks, scratch::newPack, progress::checkNotCancelled)
+      manifest.setImage(merge.get().run(blocks, scratch::newPack, () -> progress.advance(0))
           .applyTo(manifest.getImage()));
     }
   }

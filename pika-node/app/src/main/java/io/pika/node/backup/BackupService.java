@@ -1,6 +1,7 @@
 package io.pika.node.backup;
 
 import io.pika.core.model.Table;
+import io.pika.core.rate.WorkKind;
 import io.pika.core.rpc.BackupProto.Backup;
 import io.pika.core.rpc.BackupProto.BackupAnswer;
 import io.pika.core.rpc.BackupProto.BackupAnswer.State;
@@ -14,6 +15,7 @@ import io.pika.core.rpc.BackupProto.SlotSet;
 import io.pika.core.rpc.EncryptionProto.Keyring;
 import io.pika.core.rpc.StorageProto.Image;
 import io.pika.core.topology.Topology;
+import io.pika.node.admission.AdmissionController;
 import io.pika.node.encryption.KeySource;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.spi.Leadership;
@@ -46,11 +48,12 @@ public final class BackupService implements AutoCloseable {
    */
   public record Options(String clusterId, Topology topology, ObjectStore objects, Path directory,
       InstantSource clock,
-      @Nullable Data data, @Nullable HistoryService history, KeySource keys) {}
+      @Nullable Data data, @Nullable HistoryService history, KeySource keys, AdmissionController admission) {}
 
   public record Data(Store store, Leadership leadership, Followers followers) {}
 
   private final Topology topology;
+  private final AdmissionController admission;
   private final ObjectStore objects;
   private final BlockStore blocks;
   private final Catalog catalog;
@@ -67,6 +70,7 @@ public final class BackupService implements AutoCloseable {
 
   public BackupService(Options options) {
     topology = options.topology();
+    admission = options.admission();
     objects = options.objects();
     blocks = new BlockStore(options.objects(), new DiskCache(options.directory(), 0))
         .withKeys(options.keys());
@@ -106,6 +110,7 @@ public final class BackupService implements AutoCloseable {
 
   private BackupAnswer.Builder run(BackupOrder order, Progress progress)
       throws StorageException, GapException {
+    progress.paceBy(admission.pacer(WorkKind.BACKUP));
     String id = order.getBackup();
     BackupAnswer.Builder answer = BackupAnswer.newBuilder().setState(State.DONE);
     switch (order.getOperationCase()) {

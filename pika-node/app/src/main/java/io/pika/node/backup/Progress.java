@@ -1,6 +1,7 @@
 package io.pika.node.backup;
 
 import io.pika.core.rpc.BackupProto.BackupAnswer;
+import io.pika.node.admission.Pacer;
 import io.pika.node.storage.StorageException;
 import io.pika.node.store.format.Layout;
 import java.nio.ByteBuffer;
@@ -11,6 +12,17 @@ final class Progress {
   private final AtomicLong done = new AtomicLong();
   private final AtomicLong total = new AtomicLong();
   private volatile boolean cancelled;
+  private volatile Runnable checkpoint = () -> {};
+
+  /** Makes the calling thread, which runs the operation, yield to clients whenever it reports progress. */
+  void paceBy(Pacer pacer) {
+    Thread owner = Thread.currentThread();
+    checkpoint = () -> {
+      if (Thread.currentThread().equals(owner)) {
+        pacer.checkpoint();
+      }
+    };
+  }
 
   void expect(long amount) {
     total.addAndGet(amount);
@@ -19,6 +31,7 @@ final class Progress {
   void advance(long amount) throws StorageException {
     checkNotCancelled();
     done.addAndGet(amount);
+    checkpoint.run();
   }
 
   /** Counts Redis keys, not the elements of collections. */

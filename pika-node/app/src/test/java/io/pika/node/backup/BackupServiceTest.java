@@ -89,7 +89,8 @@ class BackupServiceTest {
     return new BackupService(new BackupService.Options("cluster", topology,
         ObjectStores.open(directory.resolve("bucket").toString(), "", ""),
         directory.resolve("temporary"), InstantSource.system(),
-        new BackupService.Data(bench.store(), leadership, Followers.NOT_ASKED), null, KeySource.NONE));
+        new BackupService.Data(bench.store(), leadership, Followers.NOT_ASKED), null, KeySource.NONE,
+        bench.store().admission()));
   }
 
   @AfterEach

@@ -12,7 +12,6 @@ import io.pika.core.rpc.TableReplicas;
 import io.pika.core.topology.Topology;
 import io.pika.node.control.LeadershipTransfer;
 import io.pika.node.control.lease.RaftTerms;
-import io.pika.node.copy.CopyRate;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.raft.copy.CopyDonor;
 import io.pika.node.raft.copy.SlotCopier;
@@ -66,7 +65,7 @@ public final class RaftNode implements RaftTerms, MeterBinder, AutoCloseable {
    * @param reportNow sends a heartbeat without waiting for it
    */
   public record Options(int self, Path directory, Topology topology, Store store, RaftNetwork network,
-      CopyRate copyRate, LongSupplier logBytes, LongSupplier durableVersion,
+      LongSupplier logBytes, LongSupplier durableVersion,
       Runnable reportNow) {}
 
   public RaftNode(Options options) throws IOException {
@@ -74,7 +73,7 @@ public final class RaftNode implements RaftTerms, MeterBinder, AutoCloseable {
     slots = new RaftSlots(options.store());
     copier = new SlotCopier(options.self(), options.topology(), options.network(), slots,
         options.directory());
-    donor = new CopyDonor(options.self(), options.topology(), options.store(), options.copyRate(),
+    donor = new CopyDonor(options.self(), options.topology(), options.store(),
         this::placementVersion);
     directories = new GroupDirectories(options.directory());
   }

@@ -3,11 +3,12 @@ package io.pika.node.replica;
 import io.netty.buffer.ByteBuf;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.rate.Backoff;
+import io.pika.core.rate.WorkKind;
 import io.pika.core.topology.Topology;
+import io.pika.node.admission.Pacer;
 import io.pika.node.copy.Chunk;
 import io.pika.node.copy.Contents;
 import io.pika.node.copy.CopyException;
-import io.pika.node.copy.CopyRate;
 import io.pika.node.copy.CopyTarget;
 import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.log.position.SlotSummary;
@@ -27,7 +28,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,8 +43,7 @@ final class Copier implements AutoCloseable {
   private static final long DEADLINE_SECONDS = 30;
   private static final Backoff RETRY_MS = new Backoff(500, 15_000);
   private static final int MOST_UNREAD = 8;
-  /** Between two pieces, however low the rate is: whoever gives them waits. */
-  private static final long LONGEST_REST_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   /** From here on a copy is told of in the log. */
   private static final long LARGE_BYTES = 16 << 20;
 
@@ -52,7 +51,7 @@ final class Copier implements AutoCloseable {
   private final Topology topology;
   private final Epochs epochs;
   private final PeerStreams peers;
-  private final CopyRate rate;
+
   private final BiConsumer<Integer, Slot> done;
   private final Thread thread = Thread.ofPlatform().name("copy-slots").daemon().unstarted(this::run);
   /** What is needed, oldest first; guarded by itself. */
@@ -163,16 +162,15 @@ final class Copier implements AutoCloseable {
   }
 
   /**
-   * @param rate of what comes here
    * @param done hears of a slot that is whole, and of the node that leads it
    */
-  Copier(Store store, Topology topology, Epochs epochs, PeerStreams peers, CopyRate rate,
+  Copier(Store store, Topology topology, Epochs epochs, PeerStreams peers,
       BiConsumer<Integer, Slot> done) {
     this.store = store;
     this.topology = topology;
     this.epochs = epochs;
     this.peers = peers;
-    this.rate = rate;
+
     this.done = done;
   }
 
@@ -309,9 +307,11 @@ final class Copier implements AutoCloseable {
     if (rebuild == null) {
       throw new IOException("another node leads the slot now");
     }
+    Pacer pacer = store.admission().pacer(WorkKind.FULL_SYNC);
+    rebuild.warmCaches(pacer);
     Contents given;
     try (CopyTarget target = new CopyTarget(rebuild)) {
-      given = receive(connection, target);
+      given = receive(connection, target, pacer);
       if (!epochs.admits(slot, what.epoch)) {
         throw new IOException("another node leads the slot now");
       }
@@ -325,7 +325,8 @@ final class Copier implements AutoCloseable {
   }
 
   /** Asks for the next chunk before it writes this one, so that the source, the network and the disk work at the same time. */
-  private Contents receive(Connection connection, CopyTarget target) throws IOException, CopyException {
+  private Contents receive(Connection connection, CopyTarget target, Pacer pacer)
+      throws IOException, CopyException {
     connection.send(new CopyMessage.Next());
     while (!target.complete()) {
       if (!(connection.next() instanceof CopyMessage.Piece(Chunk chunk))) {
@@ -336,7 +337,7 @@ final class Copier implements AutoCloseable {
       }
       target.take(chunk);
       bytes.add(chunk.bytes().length);
-      LockSupport.parkNanos(Math.min(rate.reserve(chunk.bytes().length), LONGEST_REST_NANOS));
+      pacer.checkpoint();
     }
     if (!(connection.next() instanceof CopyMessage.Given(Contents given))) {
       throw new IOException("the source node sent an unexpected message");

@@ -1,8 +1,9 @@
 package io.pika.node.replica;
 
 import io.netty.buffer.ByteBuf;
+import io.pika.core.rate.WorkKind;
+import io.pika.node.admission.Pacer;
 import io.pika.node.copy.Chunk;
-import io.pika.node.copy.CopyRate;
 import io.pika.node.copy.CopySource;
 import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.store.SlotImage;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives slots that this node leads to nodes that cannot go on from its log: piece by piece, as they ask for them, each connection on
- * a thread of its own. All connections together keep to one rate.
+ * a thread of its own. Admission control paces them together.
  */
 final class CopyServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CopyServer.class);
@@ -35,25 +35,24 @@ final class CopyServer implements AutoCloseable {
   private static final int CHUNK_BYTES = 192 << 10;
   /** More is never on the way of what may be asked for. */
   private static final int MOST_UNREAD = 4;
-  /** However low the rate is: who waits for a piece gives up after some time, and begins anew. */
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   /** Somebody who asks for nothing for so long is gone. */
   private static final long PATIENCE_SECONDS = 60;
   private static final long LINGER_SECONDS = 10;
 
   private final Store store;
   private final IntFunction<LeaderStream.Leading> leading;
-  private final CopyRate rate;
+
   private final LongSupplier nanoTime;
   private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
   private final LongAdder bytes = new LongAdder();
   private volatile boolean closed;
 
   /** @param leading what this node leads of which another one, that is named, has a replica */
-  CopyServer(Store store, IntFunction<LeaderStream.Leading> leading, CopyRate rate, LongSupplier nanoTime) {
+  CopyServer(Store store, IntFunction<LeaderStream.Leading> leading, LongSupplier nanoTime) {
     this.store = store;
     this.leading = leading;
-    this.rate = rate;
+
     this.nanoTime = nanoTime;
   }
 
@@ -82,6 +81,7 @@ final class CopyServer implements AutoCloseable {
     private volatile boolean ended;
     private long newestFrom = Long.MAX_VALUE;
     private @Nullable CopySource source;
+    private @Nullable Pacer pacer;
     private TargetPace pace = new TargetPace(nanoTime);
     /** Read while the previous chunk is on its way. */
     private @Nullable Chunk readAhead;
@@ -170,13 +170,14 @@ final class CopyServer implements AutoCloseable {
       newestFrom = end;
       CopySource opened = new CopySource(store.images().take(slot.table(), slot.slot()), CHUNK_BYTES);
       source = opened;
+      pacer = store.admission().pacer(WorkKind.COPY);
       pace = new TargetPace(nanoTime);
       CopyMessage.send(connection, new CopyMessage.Begin(opened.summary()));
     }
 
     private void give() {
       CopySource open = source;
-      if (open == null) {
+      if (open == null || pacer == null) {
         throw new IllegalArgumentException("no full sync is in progress");
       }
       pace.asked();
@@ -188,7 +189,7 @@ final class CopyServer implements AutoCloseable {
       }
       Chunk chunk = readAhead == null ? open.next(null) : readAhead;
       bytes.add(chunk.bytes().length);
-      LockSupport.parkNanos(Math.min(rate.reserve(chunk.bytes().length), LONGEST_PAUSE_NANOS));
+      pacer.endSlice(chunk.bytes().length);
       pace.given();
       CopyMessage.send(connection, new CopyMessage.Piece(chunk));
       if (chunk.last()) {

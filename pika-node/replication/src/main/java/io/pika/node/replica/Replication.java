@@ -3,15 +3,15 @@ package io.pika.node.replica;
 import io.netty.buffer.ByteBuf;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
+import io.pika.core.rate.WorkKind;
 import io.pika.core.rpc.ComparedReplicas;
 import io.pika.core.rpc.TableReplicas;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
+import io.pika.node.admission.AdmissionController;
 import io.pika.node.control.LeadershipTransfer;
 import io.pika.node.control.SlotSplits;
 import io.pika.node.control.lease.TopologyLeadership;
-import io.pika.node.copy.CopyRate;
-import io.pika.node.copy.CopyThrottle;
 import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.log.NodeLog;
 import io.pika.node.log.position.SlotPosition;
@@ -51,11 +51,10 @@ public final class Replication implements PeerStream.Acceptor, Topology.Listener
   private final PeerStreams peers;
   private final StepReport report;
   private final DivergedTails tails;
-  private final CopySpeed copySpeed = new CopySpeed();
-  private final PeerTimer timer;
+
   private final CopyServer copies;
   private final Copier copier;
-  private final CopyRate compareRate;
+
   private final SlotCounter counter;
   private final Comparer comparer;
   private final ComparisonReport comparisons;
@@ -116,54 +115,40 @@ public final class Replication implements PeerStream.Acceptor, Topology.Listener
     this.report = new StepReport(self, log::endPosition, shipments,
         new UnreplicatedRecords(store::made, timer::nowMs));
     this.tails = new DivergedTails(directory.resolve("diverged"), log);
-    this.timer = timer;
-    this.copies = new CopyServer(store, epochs::leadingOf, copySpeed.given(), System::nanoTime);
-    this.copier = new Copier(store, topology, epochs, peers, copySpeed.taken(), this::copied);
-    this.compareRate = new CopyRate(0, System::nanoTime);
-    this.counter = new SlotCounter(store, compareRate);
+
+    this.copies = new CopyServer(store, epochs::leadingOf, System::nanoTime);
+    this.copier = new Copier(store, topology, epochs, peers, this::copied);
+
+    this.counter = new SlotCounter(store);
     this.comparer = new Comparer(self, epochs, slots, store.images(), counter, shipments);
     this.comparisons = new ComparisonReport(self, epochs, comparer);
   }
 
-  /**
-   * Begins to follow. Others may follow this node from before.
-   *
-   * @param requests what clients saw since this was asked last
-   */
-  public void start(Supplier<CopyThrottle.Requests> requests) {
+  /** Begins to follow. Others may follow this node from before. */
+  public void start() {
     topology.listen(this);
     synchronized (followers) {
       running = true;
     }
     keepLog();
-    copySpeed.start(timer, this::copiedBytes, requests);
+
     copier.start();
     comparer.start();
     follow();
   }
 
-  /** Bytes a second that copies from here take together; 0: no bound. */
-  public void copyRate(long bytesPerSecond) {
-    copySpeed.mostGiven(bytesPerSecond);
-  }
-
-  /** Shared by all copies that this node sends. */
-  public CopyRate copyRate() {
-    return copySpeed.given();
-  }
-
-  /** How much longer 99 of 100 requests may take because of copies; zero: as long as they like. */
-  public void copiesMayCost(Duration time) {
-    copySpeed.mayCost(time);
+  /** The operator's limit, or less while copies yield to clients: their CPU share at the cost per byte so far. */
+  private long copyRate() {
+    AdmissionController.Status copy = store.admission().status(WorkKind.COPY);
+    if (!Double.isFinite(copy.cores()) || copy.cpuNanos() == 0 || copies.bytes() == 0) {
+      return copy.bytesPerSecond();
+    }
+    long admitted = (long) (copy.cores() * 1e9 * copies.bytes() / copy.cpuNanos());
+    return copy.bytesPerSecond() == 0 ? admitted : Math.min(admitted, copy.bytesPerSecond());
   }
 
   private long copiedBytes() {
     return copier.stats().bytes() + copies.bytes();
-  }
-
-  /** Bytes a second that are read here to compare replicas; 0: no bound. */
-  public void compareRate(long bytesPerSecond) {
-    compareRate.set(bytesPerSecond);
   }
 
   /** The manager's orders to compare replicas now: their numbers, by table. */
@@ -370,7 +355,7 @@ public final class Replication implements PeerStream.Acceptor, Topology.Listener
    * @param durableVersion of the topology that a restart would find
    */
   public synchronized SlotSplits twins(LongSupplier durableVersion) {
-    SlotSplitter made = new SlotSplitter(self, topology, leadership, store, copySpeed.given(),
+    SlotSplitter made = new SlotSplitter(self, topology, leadership, store,
         durableVersion);
     twins = made;
     RangeMerges merges = new RangeMerges(self, topology, leadership, store, acknowledgements, durableVersion);
@@ -381,7 +366,7 @@ public final class Replication implements PeerStream.Acceptor, Topology.Listener
     return new Stats(count(FollowerStream::following), count(FollowerStream::needCopy),
         shipments.sum(LeaderStream::subscribed), shipments.sum(LeaderStream::inStep),
         diverged.sum(), divergedRecords.sum(), copier.stats().waiting(), copier.stats().copied(),
-        copier.stats().failed(), copiedBytes(), copySpeed.now(), different.sum(),
+        copier.stats().failed(), copiedBytes(), copyRate(), different.sum(),
         comparer.compared(), comparer.different());
   }
 
@@ -410,7 +395,7 @@ public final class Replication implements PeerStream.Acceptor, Topology.Listener
     for (Follower follower : known.values()) {
       follower.awaitEnd();
     }
-    copySpeed.stop();
+
     SlotSplitter making = twins;
     if (making != null) {
       making.close();

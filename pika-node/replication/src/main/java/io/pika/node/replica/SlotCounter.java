@@ -1,7 +1,8 @@
 package io.pika.node.replica;
 
+import io.pika.core.rate.WorkKind;
+import io.pika.node.admission.Pacer;
 import io.pika.node.copy.Contents;
-import io.pika.node.copy.CopyRate;
 import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.store.SlotImage;
 import io.pika.node.store.Store;
@@ -12,7 +13,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,13 +28,13 @@ final class SlotCounter implements FollowerStream.Counting, AutoCloseable {
   static final long MOST_COPIED_BYTES = 8 << 20;
 
   private final Store store;
-  private final CopyRate rate;
+
   private final ThreadPoolExecutor thread = new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS,
       new ArrayBlockingQueue<>(MOST_WAITING), Thread.ofPlatform().name("count-slots").daemon().factory());
 
-  SlotCounter(Store store, CopyRate rate) {
+  SlotCounter(Store store) {
     this.store = store;
-    this.rate = rate;
+
   }
 
   @Override
@@ -87,11 +87,12 @@ final class SlotCounter implements FollowerStream.Counting, AutoCloseable {
 
   /** @throws CancellationException this is closed */
   Contents contents(SlotImage image) {
-    return Contents.of(image, PIECE_BYTES, rate, nanos -> {
+    Pacer pacer = store.admission().pacer(WorkKind.VERIFICATION);
+    return Contents.of(image, PIECE_BYTES, bytes -> {
       if (thread.isShutdown()) {
         throw new CancellationException("the node is stopping");
       }
-      LockSupport.parkNanos(nanos);
+      pacer.endSlice(bytes);
     });
   }
 

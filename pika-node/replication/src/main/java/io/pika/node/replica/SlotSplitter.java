@@ -4,12 +4,13 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.SlotSplit;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.rate.WorkKind;
 import io.pika.core.rpc.ReplicaPosition;
 import io.pika.core.rpc.TwinsAnswer;
 import io.pika.core.rpc.TwinsOrder;
 import io.pika.core.topology.Topology;
+import io.pika.node.admission.Pacer;
 import io.pika.node.control.lease.TopologyLeadership;
-import io.pika.node.copy.CopyRate;
 import io.pika.node.log.LogCursor;
 import io.pika.node.log.LogRecord;
 import io.pika.node.log.LogSearch.Slot;
@@ -56,18 +57,18 @@ final class SlotSplitter implements AutoCloseable {
   private final Topology topology;
   private final TopologyLeadership leadership;
   private final Store store;
-  private final CopyRate rate;
+
   private final LongSupplier durableVersion;
   private volatile @Nullable Making making;
 
   /** @param durableVersion of the topology that a restart would find */
-  SlotSplitter(int self, Topology topology, TopologyLeadership leadership, Store store, CopyRate rate,
+  SlotSplitter(int self, Topology topology, TopologyLeadership leadership, Store store,
       LongSupplier durableVersion) {
     this.self = self;
     this.topology = topology;
     this.leadership = leadership;
     this.store = store;
-    this.rate = rate;
+
     this.durableVersion = durableVersion;
     topology.listen(change -> change.tables().forEach(this::startCleanup));
   }
@@ -283,10 +284,14 @@ final class SlotSplitter implements AutoCloseable {
       synchronized (twins) {
         twins.put(split, twin);
       }
+      Pacer pacer = store.admission().pacer(WorkKind.COPY);
       for (long bytes = twin.copy(PIECE_BYTES); bytes > 0; bytes = twin.copy(PIECE_BYTES)) {
         checkWanted();
         if (!isClosed(split)) {
-          TimeUnit.NANOSECONDS.sleep(rate.reserve(bytes));
+          pacer.endSlice(bytes);
+        }
+        if (Thread.interrupted()) {
+          throw new InterruptedException();
         }
       }
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.pika.node.copy.CopyRate;
 import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.store.StoreBench;
 import io.pika.node.store.api.Entry;
@@ -61,7 +60,7 @@ class CopyServerTest {
       byte[] key = bytes("key" + i);
       source.run(1, 0, keys -> keys.put(key, Entry.string(new byte[1 << 20], 0)));
     }
-    server = new CopyServer(source.store(), node -> (slot, epoch) -> true, new CopyRate(0, now::get),
+    server = new CopyServer(source.store(), node -> (slot, epoch) -> true,
         now::get);
   }
 

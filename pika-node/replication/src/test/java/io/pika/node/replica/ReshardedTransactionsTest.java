@@ -21,7 +21,6 @@ import io.pika.core.topology.TopologyChange;
 import io.pika.node.control.lease.EpochFences;
 import io.pika.node.control.lease.Lease;
 import io.pika.node.control.lease.TopologyLeadership;
-import io.pika.node.copy.CopyRate;
 import io.pika.node.engine.EngineBench;
 import io.pika.node.engine.background.UnfinishedTransactions;
 import io.pika.node.engine.executor.SlotExecutor;
@@ -141,7 +140,7 @@ class ReshardedTransactionsTest {
     place(KeyRanges.splitAt(List.of()).with(new RangeChange.Split(Bytes.of("m"), KeyRanges.Boundary.MANUAL)),
         1, 1);
     try (SlotSplitter twins = new SlotSplitter(1, topology, leadership, store,
-        new CopyRate(1 << 20, System::nanoTime),
+
         topology::version)) {
       assertThat(twins.run(order().setFrom(1).setTo(1).build()).getWholeCount()).isOne();
     }

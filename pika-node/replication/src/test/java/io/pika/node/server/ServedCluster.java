@@ -121,7 +121,7 @@ public final class ServedCluster implements AutoCloseable {
       clients = server.listen(ANY_PORT);
       server.start();
       expirer.start();
-      replication.start(server::requestTimes);
+      replication.start();
       server.readCopies(replication::isFresh);
     }
 
@@ -176,6 +176,10 @@ public final class ServedCluster implements AutoCloseable {
     long version = nodes.getFirst().topology.version() + 1;
     nodes.forEach(node -> node.topology
         .apply(new TopologyChange(version, false, List.of(), List.of(), List.of(), List.of(table))));
+  }
+
+  LocalAttachments attachments() {
+    return attachments;
   }
 
   public NodeServer server(int node) {

@@ -3,6 +3,7 @@ package io.pika.node.control;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.rate.WorkKind;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.SlotLoadAnswer;
@@ -218,6 +219,11 @@ public final class ControlPlane implements AutoCloseable {
   /** @param status adds the status of this node's roles to each heartbeat */
   public void reporting(Consumer<HeartbeatRequest.Builder> status) {
     membership.reporting(status);
+  }
+
+  /** The listener hears with each heartbeat for which background work an operator prefers speed. It must not block. */
+  public void onExpeditedWork(Consumer<Set<WorkKind>> listener) {
+    membership.onExpeditedWork(listener);
   }
 
   /** The listener hears with each heartbeat which WAL groups should get which other leader. It must not block. */

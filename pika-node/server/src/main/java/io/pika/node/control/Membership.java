@@ -4,6 +4,7 @@ import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
 import io.pika.core.rate.Backoff;
+import io.pika.core.rate.WorkKind;
 import io.pika.core.rpc.CompareOrder;
 import io.pika.core.rpc.HeartbeatReply;
 import io.pika.core.rpc.HeartbeatRequest;
@@ -84,6 +85,7 @@ public final class Membership implements AutoCloseable {
   private volatile long pauseMs = heartbeatMs;
   private volatile boolean registered;
   private volatile long announcedVersion;
+  private volatile Consumer<Set<WorkKind>> expeditedWork = _ -> {};
   private volatile Consumer<HeartbeatRequest.Builder> roleStatus = heartbeat -> {};
   private volatile Consumer<Map<Integer, Long>> comparing = orders -> {};
   private volatile Consumer<Map<Integer, Integer>> walTransfers = _ -> {};
@@ -267,6 +269,10 @@ public final class Membership implements AutoCloseable {
     comparing = orders;
   }
 
+  void onExpeditedWork(Consumer<Set<WorkKind>> listener) {
+    expeditedWork = listener;
+  }
+
   void onWalTransfers(Consumer<Map<Integer, Integer>> listener) {
     walTransfers = listener;
   }
@@ -282,6 +288,8 @@ public final class Membership implements AutoCloseable {
       pauseMs = pace.after(sent, heartbeatMs, reply.getLeaseMs(),
           mayRest() && !facts.hasFollowers() && announcedVersion == sent.getAppliedVersion());
       walTransfers.accept(reply.getWalTransfersMap());
+      expeditedWork.accept(reply.getExpeditedWorkList().stream().flatMap(word -> WorkKind.of(word).stream())
+          .collect(Collectors.toSet()));
       comparing.accept(reply.getCompareList().stream()
           .collect(Collectors.toMap(CompareOrder::getTable, CompareOrder::getNumber)));
       if (trouble != null) {

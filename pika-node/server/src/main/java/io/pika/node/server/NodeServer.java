@@ -18,7 +18,6 @@ import io.pika.node.command.script.Scripts;
 import io.pika.node.control.Questions;
 import io.pika.node.control.lease.PeerLeaseGrants;
 import io.pika.node.coordinator.transport.CrossTableRelay;
-import io.pika.node.copy.CopyThrottle;
 import io.pika.node.engine.eviction.Evictor;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.executor.Workers;
@@ -101,7 +100,6 @@ import io.pika.node.server.spi.ServerParts;
 import io.pika.node.server.stats.KeyCounts;
 import io.pika.node.server.stats.LoadMeter;
 import io.pika.node.server.stats.NodeDiagnostics;
-import io.pika.node.server.stats.RequestTimes;
 import io.pika.node.server.stats.ScriptMetrics;
 import io.pika.node.server.stats.SlowLog;
 import io.pika.node.server.stats.Statistics;
@@ -177,7 +175,6 @@ public final class NodeServer implements AutoCloseable {
   /** One, unless the node has no store. */
   private final List<Evictor> evictors = new ArrayList<>();
   private final ExpiryEventWakes expiryWakes;
-  private final RequestTimes requestTimes;
 
   public NodeServer(ServerParts parts) {
     this.parts = parts;
@@ -238,7 +235,7 @@ public final class NodeServer implements AutoCloseable {
     this.expiryWakes = new ExpiryEventWakes(parts.topology(), pubSub.subscriptions(),
         eventSettings::publishesExpiry, activator, parts.clock());
     this.load = new LoadMeter(statistics, parts.nanoTime());
-    this.requestTimes = new RequestTimes(statistics.node());
+
     ServerLimits.follow(settings, context, slowLog);
     parts.engine().executor().ifPresent(this::attach);
     parts.topology().listen(this::topologyChanged);
@@ -487,9 +484,9 @@ public final class NodeServer implements AutoCloseable {
     return load.next();
   }
 
-  /** How long clients' requests took since this was asked last; for one thread. */
-  public CopyThrottle.Requests requestTimes() {
-    return requestTimes.next();
+  /** Grows while clients send requests. */
+  public long clientBytes() {
+    return statistics.bytesIn.sum();
   }
 
   /** Grows with the client commands that run here for a serverless table, except INFO and blocking commands that find nothing. */

@@ -183,9 +183,17 @@ public final class NodeSettings {
       .between("0", "1024gb").changeable();
 
   public static final Setting<Duration> REPL_COPY_LATENCY = Setting.duration("repl-copy-latency", "5ms",
-      "How much a full sync to or from this node may add to its clients' p99 latency. Above that, the sync slows to"
-          + " as little as 2 MB/s. 0ms disables this throttling.")
+      "The earlier name of background-latency. It applies if it is set and background-latency is not.")
       .between("0ms", "1m").changeable();
+
+  public static final Setting<Duration> BACKGROUND_LATENCY = Setting.duration("background-latency", "1ms",
+      "How long the event loops may wait to run before full syncs, compactions, backups and other background work slow"
+          + " down. 0ms prefers speed: background work never yields to clients.")
+      .between("0ms", "1m").changeable();
+
+  public static final Setting<Integer> BACKGROUND_MIN_CPU = Setting.integer("background-min-cpu", 5,
+      "Percent of one core that each kind of background work keeps under any load.")
+      .between("1", "100").changeable();
 
   public static final Setting<Long> REPL_COMPARE_RATE = Setting.bytes("repl-compare-rate", "8mb",
       "Maximum bytes per second that this node reads to verify replicas; 0 is unlimited.")
@@ -289,7 +297,8 @@ public final class NodeSettings {
       CLIENT_QUERY_BUFFER_LIMIT,
       CLIENT_OUTPUT_BUFFER_LIMIT, MAXMEMORY_CLIENTS, LONG_REPLY_BYTES, LONG_REPLY_TIMEOUT, REQUEST_TIMEOUT,
       BROADCAST_TIMEOUT,
-      FSYNC, ACKS_TIMEOUT, REPL_LOG_SIZE, REPL_COPY_RATE, REPL_COPY_LATENCY, REPL_COMPARE_RATE, OBJECT_STORE,
+      FSYNC, ACKS_TIMEOUT, REPL_LOG_SIZE, REPL_COPY_RATE, REPL_COPY_LATENCY, REPL_COMPARE_RATE,
+      BACKGROUND_LATENCY, BACKGROUND_MIN_CPU, OBJECT_STORE,
       S3_ENDPOINT, S3_REGION, S3_CA_FILE, UPLOAD_INTERVAL, SMALL_UPLOAD_INTERVAL, HISTORY_RATIO,
       HISTORY_ALLOWANCE,
       STORAGE_CACHE, COMPUTE_CACHE, WAL_TABLE_LIMIT, WAKE_TIMEOUT,

@@ -51,9 +51,9 @@ public record Contents(long entries, long bytes, long checksum) {
    * Reads all of an image, with pauses.
    *
    * @param pieceBytes after which there may be one
-   * @param pause waits for so many nanoseconds
+   * @param pause gets the bytes of each piece
    */
-  public static Contents of(SlotImage image, int pieceBytes, CopyRate rate, LongConsumer pause) {
+  public static Contents of(SlotImage image, int pieceBytes, LongConsumer pause) {
     Sum sum = new Sum();
     byte[] after = null;
     boolean done = false;
@@ -61,7 +61,7 @@ public record Contents(long entries, long bytes, long checksum) {
       Piece piece = new Piece(sum, pieceBytes);
       done = image.read(after, piece);
       after = piece.last == null ? after : piece.last;
-      pause.accept(rate.reserve(piece.bytes));
+      pause.accept(piece.bytes);
     }
     return sum.now();
   }

@@ -1,6 +1,7 @@
 package io.pika.node.store;
 
 import io.pika.core.model.FeatureLevel;
+import io.pika.node.admission.AdmissionController;
 import io.pika.node.log.DamagedLogException;
 import io.pika.node.log.LogException;
 import io.pika.node.log.LogReport;
@@ -95,6 +96,7 @@ public final class Store implements AutoCloseable {
   private final Snapshots snapshots;
   private final SlotImages images;
   private final TransactionGate transactionGate;
+  private final AdmissionController admission = new AdmissionController(System::nanoTime);
   private volatile boolean tellsExpired;
   volatile IntSupplier featureLevel = () -> FeatureLevel.MIN;
   volatile IntFunction<@Nullable ChangeListener> changeListeners = _ -> null;
@@ -179,6 +181,8 @@ public final class Store implements AutoCloseable {
     this.transactionGate = new TransactionGate(clock);
     long from = Replay.applied(engine);
     compactor = new Compactor(engine.maintenance(), options.deadBytes());
+    compactor.submitTo(admission);
+    engine.submitTo(admission);
     reclaimer = new SpaceReclaimer(
         new SpaceReclaimer.Checkpoints(() -> log().endPosition(), this::diskBytes, this::flush), compactor,
         engine.maintenance(), options);
@@ -232,6 +236,11 @@ public final class Store implements AutoCloseable {
 
   public long nowMs() {
     return clock.millis();
+  }
+
+  /** Paces all background work of the store's node. */
+  public AdmissionController admission() {
+    return admission;
   }
 
   public StripedLocks locks() {

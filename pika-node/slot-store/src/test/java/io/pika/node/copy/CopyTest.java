@@ -21,8 +21,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -84,9 +82,9 @@ class CopyTest {
   }
 
   private static Contents contents(StoreBench bench) {
-    CopyRate rate = new CopyRate(0, () -> 0);
+
     try (SlotImage image = bench.store().images().take(1, 0)) {
-      return Contents.of(image, CHUNK_BYTES, rate, nanos -> assertThat(nanos).isZero());
+      return Contents.of(image, CHUNK_BYTES, _ -> {});
     }
   }
 
@@ -319,16 +317,4 @@ class CopyTest {
     assertThat(moved.now().checksum()).isNotEqualTo(sum.now().checksum());
   }
 
-  @Test
-  void rateIsSharedAndMayChange() {
-    AtomicLong now = new AtomicLong();
-    CopyRate rate = new CopyRate(1000, now::get);
-    assertThat(rate.reserve(500)).isZero();
-    assertThat(rate.reserve(500)).isEqualTo(TimeUnit.MILLISECONDS.toNanos(500));
-    assertThat(rate.reserve(1)).isEqualTo(TimeUnit.SECONDS.toNanos(1));
-    now.set(TimeUnit.SECONDS.toNanos(10));
-    rate.set(0);
-    assertThat(rate.reserve(1 << 30)).isZero();
-    assertThat(rate.reserve(1 << 30)).isZero();
-  }
 }

@@ -4,6 +4,7 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.core.rpc.StorageProto.SlotCheckpoint;
+import io.pika.node.admission.AdmissionController;
 import io.pika.node.encryption.KeySource;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.storage.TableReads.At;
@@ -53,7 +54,9 @@ final class ManualServer {
     this.model = model;
     directory = parent.resolve(UUID.randomUUID().toString());
     blocks = new BlockStore(store, new DiskCache(directory, CACHE_BYTES)).withKeys(keys);
-    table = new StoredTable(new StoredTable.Context(CLUSTER, blocks, new ManifestCache()),
+    table = new StoredTable(
+        new StoredTable.Context(CLUSTER, blocks, new ManifestCache(),
+            new AdmissionController(System::nanoTime)),
         model.table(TableState.READY, Serverless.Phase.ACTIVE, 1, generation), model.wal());
     uploader = new TableUploader(table, new TableUploader.Executors(folds::add, merges::add));
 

@@ -110,7 +110,7 @@ final class ModelImage {
     try (SortedChanges changes = changes()) {
       tail.clear();
       return Images.fold(blocks, Manifest.newBuilder().setImage(image).setWalEnd(walEnd).build(), changes,
-          this::newPack);
+          this::newPack, () -> {});
     }
   }
 

@@ -1,6 +1,8 @@
 package io.pika.node.engine.scan;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.rate.WorkKind;
+import io.pika.node.admission.Pacer;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.spi.NotLeaderException;
 import io.pika.node.engine.spi.TaskReply;
@@ -75,13 +77,20 @@ public final class RangeExport {
   }
 
   private void writeSlot(int slot, RdbWriter out, PiecePipe pipe) {
+    Pacer pacer = executor.store().admission().pacer(WorkKind.EXPORT);
     long lease = executor.leadership().lease();
     enter(slot);
     try (SlotImage image = executor.store().images().take(task.table(), slot)) {
       // Led at the same epoch before and after: the image is not one of a moved or split slot.
-      ImageKeySpace keys = new ImageKeySpace(image, slot, enter(slot), pipe::checkOpen);
+      ImageKeySpace keys = new ImageKeySpace(image, slot, enter(slot), () -> {
+        pipe.checkOpen();
+        pacer.checkpoint();
+      });
       awaitCommit(slot, lease);
-      keys.forEach((key, entry) -> Dumps.export(keys, key, entry, out, fieldTtls));
+      keys.forEach((key, entry) -> {
+        Dumps.export(keys, key, entry, out, fieldTtls);
+        pacer.checkpoint();
+      });
     }
   }
 

@@ -1,13 +1,14 @@
 package io.pika.node.raft.copy;
 
 import io.pika.core.model.Table;
+import io.pika.core.rate.WorkKind;
 import io.pika.core.rpc.SlotCopyHeader;
 import io.pika.core.rpc.SlotCopyPart;
 import io.pika.core.rpc.SlotCopyReply;
 import io.pika.core.rpc.SlotCopyRequest;
 import io.pika.core.topology.Topology;
+import io.pika.node.admission.Pacer;
 import io.pika.node.copy.Chunk;
-import io.pika.node.copy.CopyRate;
 import io.pika.node.copy.CopySource;
 import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.store.Store;
@@ -19,21 +20,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
 /** Serves slots as the storage engine has them, which is committed and covers this node's last raft snapshot. Needs no quorum. Thread-safe. */
 public final class CopyDonor implements RaftNetwork.Handler, AutoCloseable {
   private static final int CHUNK_BYTES = 192 << 10;
-  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final int self;
   private final Topology topology;
   private final Store store;
   private final RaftSlots slots;
-  private final CopyRate rate;
+
   private final IntToLongFunction placementVersions;
   /** By the node that copies. */
   private final Map<Integer, OpenCopy> copies = new ConcurrentHashMap<>();
@@ -52,21 +52,22 @@ public final class CopyDonor implements RaftNetwork.Handler, AutoCloseable {
   }
 
   /** The function gives, by group, the topology version of the last change of its ranges. */
-  public CopyDonor(int self, Topology topology, Store store, CopyRate rate,
+  public CopyDonor(int self, Topology topology, Store store,
       IntToLongFunction placementVersions) {
     this.self = self;
     this.topology = topology;
     this.store = store;
     this.slots = new RaftSlots(store);
-    this.rate = rate;
+
     this.placementVersions = placementVersions;
   }
 
   @Override
   public byte[] handle(Frame frame) throws IOException {
+    Pacer pacer = store.admission().pacer(WorkKind.COPY);
     SlotCopyReply reply = answer(SlotCopyRequest.parseFrom(frame.body)).build();
     if (reply.hasPart()) {
-      LockSupport.parkNanos(Math.min(MAX_PAUSE_NANOS, rate.reserve(reply.getSerializedSize())));
+      pacer.endSlice(reply.getSerializedSize());
     }
     return reply.toByteArray();
   }

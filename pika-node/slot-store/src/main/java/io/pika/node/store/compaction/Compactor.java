@@ -1,5 +1,7 @@
 package io.pika.node.store.compaction;
 
+import io.pika.core.rate.WorkKind;
+import io.pika.node.admission.AdmissionController;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.engine.EngineMaintenance;
 import io.pika.node.store.engine.EngineMaintenance.Compaction;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.DoubleSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +78,7 @@ public final class Compactor {
   /** Some of these are worth it, and only wait for their turn. */
   private boolean hasMoreThinned;
   private long restsUntilNanos = System.nanoTime();
+  private DoubleSupplier cores = () -> 1;
   private @Nullable Thread thread;
   private @Nullable SpaceReclaimer reclaimer;
   private long reclaimIntervalNanos;
@@ -84,6 +88,29 @@ public final class Compactor {
   public Compactor(EngineMaintenance maintenance, long worthBytes) {
     this.maintenance = maintenance;
     this.worthBytes = worthBytes;
+  }
+
+  /** Call before {@link #start}. A requested compaction does not yield: an operator or a table's eviction is waiting for the space. */
+  public void submitTo(AdmissionController admission) {
+    admission.urgentWhile(WorkKind.COMPACTION, this::isRequested);
+    cores = () -> admission.cores(WorkKind.COMPACTION);
+  }
+
+  private boolean isRequested() {
+    lock.lock();
+    try {
+      return isAsked || !wanted.isEmpty();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the nanoseconds of work, less an estimate of the pauses that admission control has added. */
+  private long compactTimed(EngineRange range) {
+    double share = Math.min(1, cores.getAsDouble());
+    long before = System.nanoTime();
+    compact(range);
+    return (long) ((System.nanoTime() - before) * Math.min(share, cores.getAsDouble()));
   }
 
   /** @param flush brings to RocksDB what was deleted until now, for who wants a compaction */
@@ -115,9 +142,7 @@ public final class Compactor {
   /** On the compactor's thread. Returns the nanoseconds spent compacting. */
   long compactNow(List<EngineRange> ranges) throws InterruptedException {
     awaitOlderSnapshots();
-    long before = System.nanoTime();
-    ranges.forEach(this::compact);
-    return System.nanoTime() - before;
+    return ranges.stream().mapToLong(this::compactTimed).sum();
   }
 
   private void muchWasRead() {
@@ -271,9 +296,8 @@ public final class Compactor {
       return;
     }
     awaitOlderSnapshots();
-    long before = System.nanoTime();
-    compact(worthy.getFirst().range());
-    restsUntilNanos = System.nanoTime() + REST_PER_WORK * (System.nanoTime() - before);
+    long workNanos = compactTimed(worthy.getFirst().range());
+    restsUntilNanos = System.nanoTime() + REST_PER_WORK * workNanos;
     hasMoreThinned = worthy.size() > 1;
   }
 

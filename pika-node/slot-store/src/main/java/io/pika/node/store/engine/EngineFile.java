@@ -11,6 +11,9 @@ public interface EngineFile extends AutoCloseable {
   /** Completes and syncs the file, which must have an entry. */
   void seal();
 
+  /** Brings a sealed file into the page cache, and calls back after each step. */
+  void warm(Runnable afterStep);
+
   /** Makes a sealed file's entries visible and durable, possibly ahead of batches that were committed but not flushed. */
   void ingest();
 

@@ -1,5 +1,6 @@
 package io.pika.node.store.engine;
 
+import io.pika.node.admission.AdmissionController;
 import java.util.Optional;
 
 /**
@@ -38,6 +39,11 @@ public interface StorageEngine extends EngineReader, AutoCloseable {
   void flush();
 
   EngineMaintenance maintenance();
+
+  /** Lets the controller pace the engine's own threads. Its reviews must end before the engine is closed. */
+  default void submitTo(AdmissionController admission) {
+    // An engine without background work has nothing to pace.
+  }
 
   /** Does not flush: unflushed batches may be lost, as in a crash. */
   @Override

@@ -1,5 +1,6 @@
 package io.pika.node.store.rocksdb;
 
+import io.pika.node.admission.AdmissionController;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.StoreOptions;
 import io.pika.node.store.engine.EngineBatch;
@@ -85,6 +86,7 @@ public final class RocksEngine implements StorageEngine {
   private final Options fileOptions;
   private final AtomicLong lastFile = new AtomicLong();
   private final RocksMaintenance maintenance;
+  private final @Nullable RocksThrottle throttle;
   private final Object flushing = new Object();
   /** Number of the newest write that a flush has made durable. */
   private long flushed = -1;
@@ -111,6 +113,7 @@ public final class RocksEngine implements StorageEngine {
       options.setEnv(env);
     }
     try {
+      throttle = isSimulated ? null : own(new RocksThrottle(options));
       db = RocksDB.open(options, directory.toString());
     } catch (RocksDBException e) {
       closeNatives();
@@ -265,6 +268,14 @@ public final class RocksEngine implements StorageEngine {
       db.write(unlogged, batch);
     } catch (RocksDBException e) {
       throw failure("writing to RocksDB failed", e);
+    }
+  }
+
+  @Override
+  public void submitTo(AdmissionController admission) {
+    RocksThrottle real = throttle;
+    if (real != null) {
+      admission.regulate(() -> real.adjust(admission, maintenance::urgency));
     }
   }
 

@@ -3,6 +3,8 @@ package io.pika.node.store.rocksdb;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.engine.EngineFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +24,8 @@ final class RocksFile implements EngineFile {
   static final String SUFFIX = ".ingest";
   /** Spreads the writes, so that the final sync does not delay other disk requests. */
   private static final int BYTES_PER_SYNC = 1 << 20;
+
+  private static final int WARM_STEP_BYTES = 128 << 10;
 
   private final RocksDB db;
   private final RocksMaintenance maintenance;
@@ -80,6 +84,19 @@ final class RocksFile implements EngineFile {
       writer.finish();
     } catch (RocksDBException e) {
       throw RocksEngine.failure("writing an SST file failed", e);
+    }
+  }
+
+  /** RocksDB evicts an external file from the page cache as it writes it, and rocksdbjni has no option against that. */
+  @Override
+  public void warm(Runnable afterStep) {
+    ByteBuffer step = ByteBuffer.allocate(WARM_STEP_BYTES);
+    try (FileChannel file = FileChannel.open(path)) {
+      while (file.read(step.clear()) > 0) {
+        afterStep.run();
+      }
+    } catch (IOException e) {
+      throw new StoreException(StoreException.Kind.DISK, "reading a new SST file failed: " + e, e);
     }
   }
 

@@ -28,6 +28,11 @@ final class RocksMaintenance implements EngineMaintenance {
   /** Caps the delay of one large batch, which would hold up the next flush. */
   private static final long LONGEST_BRAKE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** From this many L0 files on, compactions no longer yield to clients. */
+  private static final int URGENT_FILES = 14;
+  private static final long URGENT_BACKLOG_BYTES = 8L << 30;
+  private static final long URGENT_FREE_BYTES = 2L << 30;
+
   private final RocksDB db;
   private final Path directory;
   private final ReadOptions passing;
@@ -51,6 +56,16 @@ final class RocksMaintenance implements EngineMaintenance {
       compactEarly(false);
     }
     giveWay(bytes);
+  }
+
+  /** By how much compactions must exceed their share so that writes do not stall. It doubles with each L0 file that is overdue. */
+  double urgency() {
+    int files = filesToCompact();
+    return files >= URGENT_FILES
+        || number("rocksdb.estimate-pending-compaction-bytes") >= URGENT_BACKLOG_BYTES
+        || directory.toFile().getUsableSpace() < URGENT_FREE_BYTES
+            ? Double.POSITIVE_INFINITY
+            : 1 << Math.max(0, files - RocksEngine.FILES_BEFORE_COMPACTION);
   }
 
   /** Slows writes gradually until compactions keep up. RocksDB's own write stall is abrupt and remains as a fallback. */

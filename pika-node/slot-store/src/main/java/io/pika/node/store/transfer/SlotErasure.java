@@ -1,5 +1,7 @@
 package io.pika.node.store.transfer;
 
+import io.pika.core.rate.WorkKind;
+import io.pika.node.admission.Pacer;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.TableGoneException;
 import io.pika.node.store.format.Layout.SlotHeader;
@@ -38,6 +40,7 @@ public final class SlotErasure {
    */
   public static int erase(Store store, int table, int from, int to, Leave leave) {
     List<SlotRebuild> marked = new ArrayList<>();
+    Pacer pacer = store.admission().pacer(WorkKind.DELETION);
     try {
       for (int slot : withData(store, table, from, to, leave)) {
         SlotRebuild rebuild = SlotRebuild.mark(store, table, slot,
@@ -45,6 +48,7 @@ public final class SlotErasure {
         if (rebuild != null) {
           marked.add(rebuild);
         }
+        pacer.checkpoint();
       }
     } catch (TableGoneException e) {
       return 0;

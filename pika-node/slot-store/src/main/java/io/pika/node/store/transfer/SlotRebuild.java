@@ -1,5 +1,6 @@
 package io.pika.node.store.transfer;
 
+import io.pika.node.admission.Pacer;
 import io.pika.node.log.LogException;
 import io.pika.node.log.LogRecord;
 import io.pika.node.log.position.SlotSummary;
@@ -53,6 +54,7 @@ public final class SlotRebuild {
   private boolean strays;
   private long bytes;
   private @Nullable EngineFile file;
+  private @Nullable SlotWarmUp warmUp;
 
   private SlotRebuild(Store store, SlotState slot) {
     this.store = store;
@@ -169,6 +171,11 @@ public final class SlotRebuild {
     }
   }
 
+  /** What is {@linkplain #load loaded} from now on is in the caches when {@link #finish} returns. */
+  public void warmCaches(Pacer pacer) {
+    warmUp = new SlotWarmUp(pacer);
+  }
+
   /** The last key that was written; null: none. */
   public byte @Nullable [] last() {
     return last;
@@ -212,6 +219,9 @@ public final class SlotRebuild {
       file = store.engine().newFile().orElse(null);
     }
     write(entries);
+    if (warmUp != null) {
+      entries.forEach(warmUp::saw);
+    }
     if (file != null && file.bytes() >= FILE_BYTES) {
       ingest();
     }
@@ -220,6 +230,9 @@ public final class SlotRebuild {
   private void ingest() {
     if (file != null && file.bytes() > 0) {
       file.seal();
+      if (warmUp != null) {
+        file.warm(warmUp.pacer()::checkpoint);
+      }
       whileCurrent(file::ingest);
     }
     closeFile();
@@ -297,6 +310,9 @@ public final class SlotRebuild {
     SlotHeader header = writeHeader(summary);
     store.engine().flush();
     open(header);
+    if (warmUp != null) {
+      warmUp.run(store, slot);
+    }
   }
 
   SlotHeader writeHeader(SlotSummary summary) {

@@ -89,13 +89,13 @@ public final class Images {
 
   /** Writes the changes between a manifest's image and its end as a new layer. Merges may run meanwhile, but no other fold. */
   public static ImageEdit fold(BlockStore blocks, Manifest source, SortedChanges changes,
-      Supplier<String> names)
+      Supplier<String> names, Cancellation cancellation)
       throws StorageException {
     List<Layer> added;
     try (LayerWriter writer = new LayerWriter(blocks, List.of(), names)) {
       writer.addAll(List.of(new ChangeSource(changes, Scan.ALL)),
           layers(source.getImage()).isEmpty() ? LayerWriter.Tombstones.DROP : LayerWriter.Tombstones.KEEP,
-          () -> {});
+          cancellation);
       added = writer.finish();
     }
     long liveBytes = estimateLiveBytes(blocks, source, added);

@@ -80,6 +80,10 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
     blocks = context.blocks();
   }
 
+  long count() {
+    return reads.sum();
+  }
+
   void start() {
     repeat(KEEP_ALIVE, () -> KeepAlive.sendAll(List.copyOf(unanswered)));
     repeat(SWEEP, tables::sweep);

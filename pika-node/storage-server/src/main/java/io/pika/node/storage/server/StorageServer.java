@@ -10,6 +10,7 @@ import io.pika.core.rpc.StorageStatus;
 import io.pika.core.rpc.TableUpload;
 import io.pika.core.rpc.TieringStatus;
 import io.pika.core.topology.Topology;
+import io.pika.node.admission.AdmissionController;
 import io.pika.node.encryption.KeySource;
 import io.pika.node.objectstore.GuardedObjectStore;
 import io.pika.node.objectstore.ObjectStore;
@@ -81,7 +82,7 @@ public final class StorageServer implements Role {
   private final HistoryService history;
   private final ManagerObjectService managerObjects;
 
-  private StorageServer(Options options, StorageMeter meter) {
+  private StorageServer(Options options, StorageMeter meter, AdmissionController admission) {
     topology = options.topology();
     Semaphore failures = new Semaphore(0);
     String probePrefix = "probe-" + options.clusterId() + "-" + options.self() + "/";
@@ -95,7 +96,7 @@ public final class StorageServer implements Role {
     var context = new StoredTable.Context(options.clusterId(),
         new BlockStore(objects, cache, Math.min(options.cacheBytes(), Runtime.getRuntime().maxMemory() / 6),
             prefetch).withKeys(options.keys()),
-        new ManifestCache());
+        new ManifestCache(), admission);
     tables = new TableScheduler(options, context, probe, meter);
     history = new HistoryService(options, context, tables);
     managerObjects = new ManagerObjectService(objects, options.clusterId());
@@ -105,11 +106,11 @@ public final class StorageServer implements Role {
 
   /** Waits for neither the object store nor the WAL. */
   public static StorageServer start(Options options) {
-    return start(options, new StorageMeter.None());
+    return start(options, new StorageMeter.None(), new AdmissionController(System::nanoTime));
   }
 
-  public static StorageServer start(Options options, StorageMeter meter) {
-    StorageServer server = new StorageServer(options, meter);
+  public static StorageServer start(Options options, StorageMeter meter, AdmissionController admission) {
+    StorageServer server = new StorageServer(options, meter, admission);
     server.probing.execute(server::probeOnceJoined);
     server.tables.start();
     server.reads.start();
@@ -133,6 +134,11 @@ public final class StorageServer implements Role {
   @Override
   public List<BindableService> services() {
     return List.of(reads, history, managerObjects);
+  }
+
+  /** Reads of compute nodes since the start. */
+  public long readCount() {
+    return reads.count();
   }
 
   public HistoryService history() {

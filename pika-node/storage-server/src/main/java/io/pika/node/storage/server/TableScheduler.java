@@ -6,6 +6,7 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.model.WalGroup;
+import io.pika.core.rate.WorkKind;
 import io.pika.core.rpc.TableUpload;
 import io.pika.core.topology.TopologyChange;
 import io.pika.node.fairness.FairExecutor;
@@ -15,6 +16,7 @@ import io.pika.node.storage.table.StoredTable;
 import io.pika.node.storage.table.TableUploader;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -54,6 +56,7 @@ final class TableScheduler implements AutoCloseable {
   private static final int MAX_INSPECTIONS = 2;
   /** Tables that have waited this long without a reason are reported before those with larger backlogs. */
   private static final long OVERDUE_MS = 100_000;
+  private static final int URGENT_QUEUED_JOBS = 16;
   private static final int MAX_QUEUED_JOBS = 16_384;
 
   private final StorageServer.Options options;
@@ -92,6 +95,14 @@ final class TableScheduler implements AutoCloseable {
     this.probe = probe;
     this.pace = new UploadPace(options.uploadIntervals(), options.topology(), UploadPace.Time.SYSTEM);
     this.rules = new RetentionRules(options.topology(), options.historyLimit());
+    context.admission().urgentWhile(WorkKind.FOLD, () -> isUrgent(folds));
+    context.admission().urgentWhile(WorkKind.MERGE, () -> isUrgent(merges));
+  }
+
+  /** Tables share the threads, so an urgent job may be queued behind any other. */
+  private boolean isUrgent(FairExecutor jobs) {
+    return jobs.queued() > URGENT_QUEUED_JOBS
+        || workers.values().stream().anyMatch(TableWorker::hasUrgentJobs);
   }
 
   void start() {
@@ -288,6 +299,9 @@ final class TableScheduler implements AutoCloseable {
     try {
       for (Wal.Extent extent : options.wal().apply(group.id).backlog()) {
         worker(extent.table()).ifPresent(worker -> {
+          if (extent.end() > worker.knownEnd()) {
+            context.admission().servedClients(Duration.ofMillis(2 * BUSY_POLL_MS));
+          }
           worker.observe(extent);
           group.tables.touch(extent.table());
         });

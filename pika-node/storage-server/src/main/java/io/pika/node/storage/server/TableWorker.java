@@ -105,6 +105,10 @@ final class TableWorker {
     pins.update(node, request.getWalOffset(), table.computeNodes(), System.nanoTime()).ifPresent(stored::pin);
   }
 
+  boolean hasUrgentJobs() {
+    return uploader.hasUrgentJobs();
+  }
+
   boolean isDropped() { return dropped; }
 
   void readSucceeded() {
@@ -359,7 +363,7 @@ final class TableWorker {
     return progressed;
   }
 
-  private synchronized long knownEnd() {
+  synchronized long knownEnd() {
     return walEnd;
   }
 

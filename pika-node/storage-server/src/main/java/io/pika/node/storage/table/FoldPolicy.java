@@ -41,6 +41,14 @@ public enum FoldPolicy {
     this.maxSpaceAmplification = maxSpaceAmplification;
   }
 
+  /** Whether the tail or the image has grown well beyond the point at which a fold or merge starts. */
+  static boolean isFallingBehind(Manifest manifest) {
+    return manifest.getWalEnd() - manifest.getImage().getWalEnd() >= (ACTIVE.maxTailBytes + MAX_TAIL_BYTES)
+        / 2
+        || manifest.getDeltasCount() >= 2 * ACTIVE.maxDeltas
+        || Images.layers(manifest.getImage()).size() > MAX_LAYER_LIMIT + MIN_LAYER_LIMIT;
+  }
+
   public boolean isDue(Manifest manifest) {
     Image image = manifest.getImage();
     long tailBytes = manifest.getWalEnd() - image.getWalEnd();

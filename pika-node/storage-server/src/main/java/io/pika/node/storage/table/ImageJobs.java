@@ -1,9 +1,12 @@
 package io.pika.node.storage.table;
 
+import io.pika.core.rate.WorkKind;
 import io.pika.core.rpc.StorageProto.Image;
 import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.node.admission.Pacer;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.format.ObjectName;
+import io.pika.node.storage.image.Cancellation;
 import io.pika.node.storage.image.ImageEdit;
 import io.pika.node.storage.image.Images;
 import io.pika.node.storage.image.LayerMerge;
@@ -45,6 +48,7 @@ final class ImageJobs {
   private final ManifestPublisher publisher;
   private final TableUploader.Executors executors;
   private final List<Job> jobs = new ArrayList<>();
+  private volatile boolean urgent;
   private @Nullable StorageException foldError;
   private @Nullable StorageException mergeError;
 
@@ -91,10 +95,12 @@ final class ImageJobs {
     List<LayerMerge> running = jobs.stream().flatMap(job -> Stream.ofNullable(job.merge)).toList();
     LayerMerge merge = policy.nextMerge(current.getImage(), running).orElse(null);
     if (merge != null) {
-      start(current, merge, names -> merge.run(table.blocks, names, table::checkNotRetired));
+      start(current, merge, names -> merge.run(table.blocks, names, paced(WorkKind.MERGE)));
     } else if (running.isEmpty()) {
       mergeError = null;
     }
+    urgent = !jobs.isEmpty()
+        && (urgent || policy == FoldPolicy.OVER_QUOTA || FoldPolicy.isFallingBehind(current));
   }
 
   private void start(Manifest source, @Nullable LayerMerge merge, Staging<ImageEdit> work) {
@@ -108,9 +114,24 @@ final class ImageJobs {
 
   private ImageEdit fold(Manifest source, Supplier<String> names) throws StorageException {
     try (SortedChanges changes = new SortedChanges(table.blocks)) {
-      table.readDeltas(source, changes);
-      return Images.fold(table.blocks, source, changes, names);
+      Cancellation paced = paced(WorkKind.FOLD);
+      table.readDeltas(source, changes, paced);
+      return Images.fold(table.blocks, source, changes, names, paced);
     }
+  }
+
+  /** For the calling thread. */
+  private Cancellation paced(WorkKind kind) {
+    Pacer pacer = table.admission.pacer(kind);
+    return () -> {
+      pacer.checkpoint();
+      table.checkNotRetired();
+    };
+  }
+
+  /** Whether the table's writer will soon be slowed or refused unless its jobs finish. Any thread. */
+  boolean areUrgent() {
+    return urgent;
   }
 
   void publishFinished() throws StorageException {
@@ -166,6 +187,7 @@ final class ImageJobs {
 
   private void remove(Job job, @Nullable StorageException failure) {
     jobs.remove(job);
+    urgent = false;
     if (job.isFold()) {
       foldError = failure;
     } else {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
 import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.node.admission.AdmissionController;
 import io.pika.node.encryption.WalRecords;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.BlockStore;
@@ -14,6 +15,7 @@ import io.pika.node.storage.format.Spool;
 import io.pika.node.storage.history.Deltas;
 import io.pika.node.storage.history.ManifestContents;
 import io.pika.node.storage.history.Manifests;
+import io.pika.node.storage.image.Cancellation;
 import io.pika.node.storage.image.SortedChanges;
 import io.pika.node.wal.Wal;
 import java.util.Optional;
@@ -24,7 +26,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A table's manifests and log, as any storage server reads them during one storage generation. Thread-safe. */
 public final class StoredTable {
   /** What all tables of a server share. */
-  public record Context(String clusterId, BlockStore blocks, ManifestCache manifests) {}
+  public record Context(String clusterId, BlockStore blocks, ManifestCache manifests,
+      AdmissionController admission) {}
 
   /** A manifest whose objects this server does not collect until it is closed. */
   public final class Snapshot implements AutoCloseable {
@@ -51,6 +54,7 @@ public final class StoredTable {
   final Serverless.Storage storage;
   final BlockStore blocks;
   final ManifestCache manifests;
+  final AdmissionController admission;
   final TableLog log;
   final Manifests history;
   /** Open snapshots. History expires only while there are none. */
@@ -61,6 +65,7 @@ public final class StoredTable {
   private volatile boolean retired;
 
   public StoredTable(Context context, Table table, Wal wal) {
+    this.admission = context.admission();
     this.table = table;
     storage = requireNonNull(table.serverless()).storage();
     blocks = context.blocks().forTable(table.id());
@@ -270,10 +275,11 @@ public final class StoredTable {
   }
 
   /** Reads a manifest's deltas and verifies that they lead from its image to its positions and digests. */
-  RecordChain readDeltas(Manifest manifest, SortedChanges changes) throws StorageException {
+  RecordChain readDeltas(Manifest manifest, SortedChanges changes, Cancellation cancellation)
+      throws StorageException {
     RecordChain chain = new RecordChain(manifest.getImage().getSlotsList());
     Deltas.read(blocks, manifest, 0, manifest.getWalEnd(), (offset, records) -> {
-      checkNotRetired();
+      cancellation.check();
       chain.extend(records.duplicate(),
           "the delta at offset " + offset + " of " + manifestKey(manifest.getNumber()));
       changes.add(records);

@@ -145,6 +145,11 @@ public final class TableUploader {
     return retention.oldestTimeMs();
   }
 
+  /** Whether its folds and merges must not yield to clients. Any thread. */
+  public boolean hasUrgentJobs() {
+    return jobs.areUrgent();
+  }
+
   public boolean isFolding() { return jobs.isRunning(); }
 
   /** Why the last fold or merge failed, until one succeeds. If it found damage, uploads and trims pause. */
