@@ -51,13 +51,13 @@ export function Priority({ job }: { job: Job }) {
   if (!job.priority) return null;
   return (
     <Card title={t('job.priority')}>
-      <p>{t(`job.priority.${job.priority}`)}</p>
+      <p>{t(`jobPriority.${job.priority}`)}</p>
       {job.heldBack?.map((held) => (
         <p class="notice" key={`${String(held.nodeId)} ${held.work}`}>
-          {t(`job.held.${held.reason}`, { node: held.nodeId, time: say.duration(held.seconds), share: say.percent(held.cpuPercent / 100), bytes: say.bytes(held.bytesPerSecond) })}
+          {t(`jobHeld.${held.reason}`, { node: held.nodeId, time: say.duration(held.seconds), share: say.percent(held.cpuPercent / 100), bytes: say.bytes(held.bytesPerSecond) })}
         </p>
       ))}
-      <For role="operator"><p><Button busy={state.busy} onClick={() => void order(other)}>{t(`job.prefer.${other}`)}</Button></p></For>
+      <For role="operator"><p><Button busy={state.busy} onClick={() => void order(other)}>{t(`jobPrefer.${other}`)}</Button></p></For>
     </Card>
   );
 }
