@@ -77,7 +77,6 @@ public final class SlotExecutor {
   private final BlockedClientService blocked;
   private final MissRetries retries = new MissRetries(this);
   private volatile IntToLongFunction timeLimitMs = table -> 0;
-  private final ColdBatches coldBatches = new ColdBatches();
   private final ReplyLog replies = new ReplyLog();
   private final BlockedClients parking = new BlockedClients(replies);
   private final HotKeys hotKeys = new HotKeys(System::nanoTime,
@@ -219,15 +218,14 @@ public final class SlotExecutor {
    * @return how many were taken; what is left is for each client's own run
    */
   public int runTogether(List<SlotTask> tasks) {
-    if (isLong(tasks.getFirst()) || room.mustBeAwaited(tasks)
-        || (readers != null && coldBatches.isLikelyCold())) {
+    if (isLong(tasks.getFirst()) || room.mustBeAwaited(tasks)) {
       return 0;
     }
     List<SlotTask> piece = part(tasks, 0, bounded(tasks));
     Reply.Err noWrites = room.refusal(piece);
     int[] stripes = stripes(piece);
     return gates.lock(stripes) == StripeGates.OPEN
-        ? coldBatches.ran(runLocked(piece, stripes, new HashMap<>(), noWrites, null).taken())
+        ? runLocked(piece, stripes, new HashMap<>(), noWrites, null).taken()
         : 0;
   }
 
