@@ -61,7 +61,8 @@ final class RocksMaintenance implements EngineMaintenance {
   /** By how much compactions must exceed their share so that writes do not stall. It doubles with each L0 file that is overdue. */
   double urgency() {
     int files = filesToCompact();
-    return files >= URGENT_FILES
+    // Clients lose more by reading L0 than its compaction takes from them.
+    return files >= (compactsEarly ? 1 : URGENT_FILES)
         || number("rocksdb.estimate-pending-compaction-bytes") >= URGENT_BACKLOG_BYTES
         || directory.toFile().getUsableSpace() < URGENT_FREE_BYTES
             ? Double.POSITIVE_INFINITY

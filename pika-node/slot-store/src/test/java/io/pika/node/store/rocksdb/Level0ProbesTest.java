@@ -15,6 +15,11 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 class Level0ProbesTest {
   private static final long BYTES = 256 << 20;
@@ -60,6 +65,24 @@ class Level0ProbesTest {
       flushFiles(bench, 3);
       assertThat(maintenance(bench).number("rocksdb.compaction-pending")).isZero();
       assertThat(bench.keys(1, 0)).containsExactly("key");
+    }
+  }
+
+  @Test
+  void aCompactionForReadsIsNotPacedUntilTheNextWrite(@TempDir Path directory) throws RocksDBException {
+    try (Options options = new Options().setCreateIfMissing(true).setDisableAutoCompactions(true);
+        RocksDB db = RocksDB.open(options, directory.toString());
+        ReadOptions reads = new ReadOptions();
+        FlushOptions flush = new FlushOptions()) {
+      db.put(bytes("key"), bytes("value"));
+      db.flush(flush);
+      RocksMaintenance maintenance = new RocksMaintenance(db, directory, reads, new Level0Probes(), BYTES);
+      double usual = maintenance.urgency();
+      maintenance.compactForReads();
+      maintenance.compactForReads();
+      assertThat(maintenance.urgency()).isInfinite();
+      maintenance.beforeWrite(1);
+      assertThat(maintenance.urgency()).isEqualTo(usual);
     }
   }
 
