@@ -1,7 +1,7 @@
 # ./pika package: the archive that users install.
 
-# jdk.jcmd, jdk.jfr and jdk.management.agent are there for diagnosing a running server.
-readonly RUNTIME_MODULES=java.se,jdk.charsets,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.unsupported
+# jdk.incubator.vector,jdk.jcmd, jdk.jfr and jdk.management.agent are there for diagnosing a running server.
+readonly RUNTIME_MODULES=java.se,jdk.charsets,jdk.httpserver,jdk.incubator.vector,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.unsupported
 
 package_usage() {
   cat <<'EOF'

@@ -18,7 +18,10 @@
     <module>wal-server</module>
     <module>storage-server</module>
     <module>slot-store</module>
+    <module>json</module>
+    <module>bloom</module>
     <module>engine</module>
+    <module>search</module>
     <module>coordinator</module>
     <module>server</module>
     <module>replication</module>

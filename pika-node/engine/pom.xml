@@ -13,6 +13,8 @@
   <dependencies>
     <dependency><groupId>io.pika</groupId><artifactId>node-slot-store</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.pika</groupId><artifactId>node-lua</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.pika</groupId><artifactId>node-json</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.pika</groupId><artifactId>node-bloom</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
 
     <dependency><groupId>io.pika</groupId><artifactId>node-log</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

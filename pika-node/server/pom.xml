@@ -12,6 +12,7 @@
 
   <dependencies>
     <dependency><groupId>io.pika</groupId><artifactId>node-coordinator</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.pika</groupId><artifactId>node-search</artifactId><version>${project.version}</version></dependency>
 
     <dependency><groupId>io.pika</groupId><artifactId>node-log</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.pika</groupId><artifactId>node-slot-store</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -6,6 +6,7 @@ import io.pika.cli.transfer.Place;
 import io.pika.cli.transfer.Samples;
 import io.pika.cli.transfer.Tally;
 import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.Group;
 import io.pika.proxy.protocol.KeyFinder;
 import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.Request;
@@ -128,7 +129,9 @@ final class LogSource {
           "it emptied one shard, and would delete the keys of all shards here; import again into an empty table");
       return;
     }
-    if (request.command() == null && request.text(0).contains(".")) {
+    if (request.command() instanceof Command known
+        ? known.spec().group() == Group.SEARCHES
+        : request.text(0).contains(".")) {
       run.moduleData("commands of modules", request.arg(0));
       return;
     }

@@ -82,6 +82,11 @@ final class RdbSource implements RdbFile.ModuleListener {
   }
 
   @Override
+  public boolean reads(RdbType type) {
+    return true;
+  }
+
+  @Override
   public void key(long database, byte[] name, String moduleType) throws IOException {
     if (isChosen(database, name)) {
       run.moduleData("keys of type " + moduleType, name);

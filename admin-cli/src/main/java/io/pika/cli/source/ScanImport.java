@@ -9,6 +9,7 @@ import io.pika.cli.transfer.LiveKeys;
 import io.pika.cli.transfer.Place;
 import io.pika.cli.transfer.Tally;
 import io.pika.cli.transfer.ValueTaker;
+import io.pika.proxy.protocol.Command;
 import io.pika.proxy.rdb.DamagedException;
 import io.pika.proxy.rdb.IgnoredValue;
 import io.pika.proxy.rdb.Payload;
@@ -205,7 +206,7 @@ final class ScanImport {
     connection.flush();
     for (Seen key : seen) {
       RedisReply size = connection.read();
-      boolean isSmall = !size.isError()
+      boolean isSmall = !size.isError() && !key.kind.isModule()
           && size.number() <= (key.kind == Kind.STRING ? STRING_MAX : ELEMENTS_MAX);
       (isSmall ? small : large).add(key);
     }
@@ -286,17 +287,13 @@ final class ScanImport {
       case HASH -> "HLEN";
       case ZSET -> "ZCARD";
       case STREAM -> "XLEN";
+      case JSON, BLOOM -> Command.EXISTS.redisName();
     };
   }
 
   private static @Nullable Kind kind(String type) {
-    for (Kind kind : Kind.values()) {
-      // Classic Pika calls a stream "streams".
-      if (kind.name().equals(type) || kind == Kind.STREAM && type.equals("STREAMS")) {
-        return kind;
-      }
-    }
-    return null;
+    // Classic Pika calls a stream "streams".
+    return type.equals("STREAMS") ? Kind.STREAM : Kind.named(type);
   }
 
   private static byte[] ascii(String text) {

@@ -1,5 +1,6 @@
 package io.pika.cli.transfer;
 
+import io.pika.proxy.rdb.ModuleValue;
 import io.pika.proxy.rdb.StreamDump;
 import io.pika.proxy.rdb.StreamDump.Consumer;
 import io.pika.proxy.rdb.StreamDump.Entry;
@@ -18,6 +19,12 @@ record BothTakers(ValueTaker first, ValueDigest digest, java.util.function.Consu
   public void string(byte[] value) {
     digest.string(value);
     first.string(value);
+  }
+
+  @Override
+  public void module(ModuleValue value) {
+    digest.module(value);
+    first.module(value);
   }
 
   @Override

@@ -3,7 +3,12 @@ package io.pika.cli.transfer;
 import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.redis.RedisReply;
 import io.pika.cli.redis.RedisTrouble;
+import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Numbers;
+import io.pika.proxy.rdb.DamagedException;
+import io.pika.proxy.rdb.ModuleValue;
+import io.pika.proxy.rdb.Payload;
+import io.pika.proxy.rdb.RdbReader;
 import io.pika.proxy.rdb.RdbType.Kind;
 import io.pika.proxy.rdb.RdbValue;
 import io.pika.proxy.rdb.StreamDump.Consumer;
@@ -18,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -47,13 +51,7 @@ public final class LiveKeys {
 
   /** Null: there is no such key, or its type is not known here. */
   public @Nullable Kind kind(byte[] key) throws IOException {
-    String type = connection.call(ascii("TYPE"), key).text().toUpperCase(Locale.ROOT);
-    for (Kind kind : Kind.values()) {
-      if (kind.name().equals(type)) {
-        return kind;
-      }
-    }
-    return null;
+    return Kind.named(connection.call(ascii("TYPE"), key).text());
   }
 
   /** Hands out the value as it is now; if it changes meanwhile, pieces of both. */
@@ -71,6 +69,25 @@ public final class LiveKeys {
       case ZSET -> scan("ZSCAN", key, 2,
           element -> to.scored(element.getFirst(), Numbers.parseDouble(element.getLast())));
       case STREAM -> readStream(key, to.stream());
+      case JSON, BLOOM -> readModule(key, kind, to);
+    }
+  }
+
+  /** JSON is read as text, whatever encoding the server would dump. */
+  private void readModule(byte[] key, Kind kind, RdbValue to) throws IOException {
+    RedisReply value = demand(ascii((kind == Kind.JSON ? Command.JSON_GET : Command.DUMP).redisName()), key);
+    if (value instanceof RedisReply.Nil) {
+      return;
+    }
+    if (kind == Kind.JSON) {
+      to.module(ModuleValue.json(value.bytes()));
+      return;
+    }
+    try {
+      RdbReader in = Payload.read(value.bytes(), Integer.MAX_VALUE);
+      RdbValue.read(in.takeType(), in, to);
+    } catch (DamagedException e) {
+      throw new RedisTrouble("the Bloom filter " + Tally.shown(key) + " has an unsupported encoding");
     }
   }
 

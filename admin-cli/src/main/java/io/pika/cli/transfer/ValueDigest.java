@@ -1,5 +1,7 @@
 package io.pika.cli.transfer;
 
+import io.pika.proxy.rdb.ModuleValue;
+import io.pika.proxy.rdb.RdbType;
 import io.pika.proxy.rdb.RdbValue;
 import io.pika.proxy.rdb.StreamDump;
 import io.pika.proxy.rdb.StreamDump.Consumer;
@@ -8,6 +10,11 @@ import io.pika.proxy.rdb.StreamDump.Facts;
 import io.pika.proxy.rdb.StreamDump.Group;
 import io.pika.proxy.rdb.StreamDump.Id;
 import io.pika.proxy.rdb.StreamDump.Pending;
+import java.nio.charset.StandardCharsets;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A sum over a value's elements that does not depend on their order, unless the order is part of the value. Times at which
@@ -50,6 +57,27 @@ public final class ValueDigest implements RdbValue, StreamDump.Sink {
   public void string(byte[] value) {
     elements = value.length;
     sum += fingerprint.take(value).end();
+  }
+
+  @Override
+  public void module(ModuleValue value) {
+    if (value.type() == RdbType.JSON) {
+      json(value.item(0, byte[].class));
+    } else {
+      string(value.payload());
+    }
+  }
+
+  /** By tokens, because servers differ in how they write numbers and escapes. */
+  private void json(byte[] text) {
+    try (JsonParser parser = JsonMapper.shared().createParser(text)) {
+      for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        item((token.isNumeric() ? Double.toString(parser.getDoubleValue()) : parser.getString())
+            .getBytes(StandardCharsets.UTF_8));
+      }
+    } catch (JacksonException malformed) {
+      string(text);
+    }
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.pika.cli.transfer;
 
 import io.pika.cli.transfer.KeyFeed.Pieces;
 import io.pika.proxy.protocol.ReplyEncoder;
+import io.pika.proxy.rdb.ModuleValue;
 import io.pika.proxy.rdb.RdbType.Kind;
 import io.pika.proxy.rdb.StreamDump;
 import java.io.IOException;
@@ -32,6 +33,7 @@ final class ValueWriter implements ValueTaker {
   private final List<Map.Entry<byte[], Long>> fieldDeadlines = new ArrayList<>();
   private long bytes;
   private byte @Nullable [] string;
+  private @Nullable ModuleValue module;
   private @Nullable Pieces pieces;
   private @Nullable StreamWrites stream;
 
@@ -48,6 +50,8 @@ final class ValueWriter implements ValueTaker {
     byte[] whole = string;
     if (whole != null) {
       feed.string(name, whole, expireAtMs);
+    } else if (module != null) {
+      feed.dumped(name, kind, module.payload(), expireAtMs);
     } else if (pieces == null && dump != null && fieldDeadlines.isEmpty()) {
       feed.dumped(name, kind, dump, expireAtMs);
     } else {
@@ -59,6 +63,11 @@ final class ValueWriter implements ValueTaker {
   @Override
   public void string(byte[] value) {
     string = value;
+  }
+
+  @Override
+  public void module(ModuleValue value) {
+    module = value;
   }
 
   @Override
@@ -146,7 +155,7 @@ final class ValueWriter implements ValueTaker {
       case LIST -> "RPUSH";
       case SET -> "SADD";
       case ZSET -> "ZADD";
-      case STRING, STREAM -> throw new IllegalStateException(kind + " has no elements");
+      case STRING, STREAM, JSON, BLOOM -> throw new IllegalStateException(kind + " has no elements");
     };
   }
 

@@ -27,6 +27,7 @@ import static io.pika.proxy.protocol.Flag.STALE;
 import static io.pika.proxy.protocol.Flag.WRITES;
 import static io.pika.proxy.protocol.Flag.is;
 import static io.pika.proxy.protocol.Group.BITMAPS;
+import static io.pika.proxy.protocol.Group.BLOOMS;
 import static io.pika.proxy.protocol.Group.CLUSTERS;
 import static io.pika.proxy.protocol.Group.CLUSTER_CONNECTIONS;
 import static io.pika.proxy.protocol.Group.CONNECTIONS;
@@ -34,10 +35,12 @@ import static io.pika.proxy.protocol.Group.GENERIC;
 import static io.pika.proxy.protocol.Group.GEOS;
 import static io.pika.proxy.protocol.Group.HASHES;
 import static io.pika.proxy.protocol.Group.HYPERLOGLOGS;
+import static io.pika.proxy.protocol.Group.JSONS;
 import static io.pika.proxy.protocol.Group.LISTS;
 import static io.pika.proxy.protocol.Group.PIKA;
 import static io.pika.proxy.protocol.Group.PUB_SUB;
 import static io.pika.proxy.protocol.Group.SCRIPTS;
+import static io.pika.proxy.protocol.Group.SEARCHES;
 import static io.pika.proxy.protocol.Group.SENTINELS;
 import static io.pika.proxy.protocol.Group.SERVERS;
 import static io.pika.proxy.protocol.Group.SERVER_CONNECTIONS;
@@ -75,12 +78,12 @@ import static io.pika.proxy.protocol.KeySpec.halfAfter;
 import static io.pika.proxy.protocol.KeySpec.oneAfter;
 import static io.pika.proxy.protocol.KeySpec.range;
 import static io.pika.proxy.protocol.KeySpec.unknown;
+import static io.pika.proxy.protocol.Service.BETWEEN_LEADERS;
 import static io.pika.proxy.protocol.Service.BETWEEN_NODES;
 import static io.pika.proxy.protocol.Service.CLASSIC;
 import static io.pika.proxy.protocol.Service.CLUSTER_CLIENT;
 import static io.pika.proxy.protocol.Service.INSIDES;
 import static io.pika.proxy.protocol.Service.IN_SLOT;
-import static io.pika.proxy.protocol.Service.MODULES;
 import static io.pika.proxy.protocol.Service.ON_SESSION;
 import static io.pika.proxy.protocol.Service.OTHER_SERVER;
 import static io.pika.proxy.protocol.Service.OVER_TABLE;
@@ -137,7 +140,7 @@ public enum Command {
   LATENCY(INSIDES, SERVERS, -2, is(LEADS)),
   LOLWUT(ON_SESSION, SERVERS, -1, is(READS, FAST)),
   MEMORY(IN_SLOT, SERVERS, -2, is(LEADS)),
-  MODULE(MODULES, SERVERS, -2, is(LEADS)),
+  MODULE(ON_SESSION, SERVERS, -2, is(LEADS)),
   MONITOR(ON_SESSION, SERVERS, 1, is(ADMIN, NOSCRIPT, LOADING, STALE)),
   PSYNC(REPLICATION, SERVERS, -3, is(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI)),
   REPLCONF(ON_SESSION, SERVERS, -1, is(ADMIN, NOSCRIPT, LOADING, STALE, ALLOW_BUSY)),
@@ -410,6 +413,53 @@ public enum Command {
   SUNSUBSCRIBE(ON_SESSION, PUB_SUB, -1, is(PUBSUBS, NOSCRIPT, LOADING, STALE), from(1, NOT_KEY)),
   UNSUBSCRIBE(ON_SESSION, PUB_SUB, -1, is(PUBSUBS, NOSCRIPT, LOADING, STALE)),
 
+  // The modules that Redis 8 includes
+  JSON_ARRAPPEND(IN_SLOT, JSONS, -4, is(WRITES, DENYOOM), at(1, RW_ACCESS_UPDATE)),
+  JSON_ARRINDEX(IN_SLOT, JSONS, -4, is(READS), at(1, RO_ACCESS)),
+  JSON_ARRINSERT(IN_SLOT, JSONS, -5, is(WRITES, DENYOOM), at(1, RW_ACCESS_UPDATE)),
+  JSON_ARRLEN(IN_SLOT, JSONS, -2, is(READS), at(1, RO_ACCESS)),
+  JSON_ARRPOP(IN_SLOT, JSONS, -2, is(WRITES), at(1, RW_ACCESS_UPDATE)),
+  JSON_ARRTRIM(IN_SLOT, JSONS, 5, is(WRITES), at(1, RW_ACCESS_UPDATE)),
+  JSON_CLEAR(IN_SLOT, JSONS, -2, is(WRITES), at(1, RW_ACCESS_UPDATE)),
+  JSON_DEBUG(IN_SLOT, JSONS, -2, is(LEADS)),
+  JSON_DEL(IN_SLOT, JSONS, -2, is(WRITES), at(1, RW_ACCESS_UPDATE)),
+  JSON_FORGET(IN_SLOT, JSONS, -2, is(WRITES), at(1, RW_ACCESS_UPDATE)),
+  JSON_GET(IN_SLOT, JSONS, -2, is(READS), at(1, RO_ACCESS)),
+  JSON_MERGE(IN_SLOT, JSONS, 4, is(WRITES, DENYOOM), at(1, RW_ACCESS_UPDATE)),
+  JSON_MGET(IN_SLOT, JSONS, -3, is(READS), range(1, -2, 1, RO_ACCESS)),
+  JSON_MSET(IN_SLOT, JSONS, -4, is(WRITES, DENYOOM), range(1, -1, 3, RW_ACCESS_UPDATE)),
+  JSON_NUMINCRBY(IN_SLOT, JSONS, 4, is(WRITES, DENYOOM), at(1, RW_ACCESS_UPDATE)),
+  JSON_NUMMULTBY(IN_SLOT, JSONS, 4, is(WRITES, DENYOOM), at(1, RW_ACCESS_UPDATE)),
+  JSON_OBJKEYS(IN_SLOT, JSONS, -2, is(READS), at(1, RO_ACCESS)),
+  JSON_OBJLEN(IN_SLOT, JSONS, -2, is(READS), at(1, RO_ACCESS)),
+  JSON_RESP(IN_SLOT, JSONS, -2, is(READS), at(1, RO_ACCESS)),
+  JSON_SET(IN_SLOT, JSONS, -4, is(WRITES, DENYOOM), at(1, RW_ACCESS_UPDATE)),
+  JSON_STRAPPEND(IN_SLOT, JSONS, -3, is(WRITES, DENYOOM), at(1, RW_ACCESS_UPDATE)),
+  JSON_STRLEN(IN_SLOT, JSONS, -2, is(READS), at(1, RO_ACCESS)),
+  JSON_TOGGLE(IN_SLOT, JSONS, 3, is(WRITES), at(1, RW_ACCESS_UPDATE)),
+  JSON_TYPE(IN_SLOT, JSONS, -2, is(READS), at(1, RO_ACCESS)),
+  BF_ADD(IN_SLOT, BLOOMS, 3, is(WRITES, DENYOOM), at(1, RW_ACCESS_UPDATE)),
+  BF_CARD(IN_SLOT, BLOOMS, 2, is(READS), at(1, RO_ACCESS)),
+  BF_DEBUG(IN_SLOT, BLOOMS, 2, is(READS), at(1, RO_ACCESS)),
+  BF_EXISTS(IN_SLOT, BLOOMS, 3, is(READS), at(1, RO_ACCESS)),
+  BF_INFO(IN_SLOT, BLOOMS, -2, is(READS), at(1, RO_ACCESS)),
+  BF_INSERT(IN_SLOT, BLOOMS, -4, is(WRITES, DENYOOM), at(1, RW_ACCESS_UPDATE)),
+  BF_LOADCHUNK(IN_SLOT, BLOOMS, 4, is(WRITES, DENYOOM), at(1, RW_ACCESS_UPDATE)),
+  BF_MADD(IN_SLOT, BLOOMS, -3, is(WRITES, DENYOOM), at(1, RW_ACCESS_UPDATE)),
+  BF_MEXISTS(IN_SLOT, BLOOMS, -3, is(READS), at(1, RO_ACCESS)),
+  BF_RESERVE(IN_SLOT, BLOOMS, -4, is(WRITES, DENYOOM), at(1, RW_ACCESS_UPDATE)),
+  BF_SCANDUMP(IN_SLOT, BLOOMS, 3, is(READS), at(1, RO_ACCESS)),
+  FT_AGGREGATE(OVER_TABLE, SEARCHES, -3, is(READS, NOSCRIPT)),
+  FT_ALIASADD(OVER_TABLE, SEARCHES, 3, is(WRITES, NOSCRIPT)),
+  FT_ALIASDEL(OVER_TABLE, SEARCHES, 2, is(WRITES, NOSCRIPT)),
+  FT_ALIASUPDATE(OVER_TABLE, SEARCHES, 3, is(WRITES, NOSCRIPT)),
+  FT_ALTER(OVER_TABLE, SEARCHES, -6, is(WRITES, DENYOOM, NOSCRIPT)),
+  FT_CREATE(OVER_TABLE, SEARCHES, -5, is(WRITES, DENYOOM, NOSCRIPT)),
+  FT_DROPINDEX(OVER_TABLE, SEARCHES, -2, is(WRITES, NOSCRIPT)),
+  FT_INFO(OVER_TABLE, SEARCHES, 2, is(READS, NOSCRIPT)),
+  FT_SEARCH(OVER_TABLE, SEARCHES, -3, is(READS, NOSCRIPT)),
+  FT__LIST(OVER_TABLE, SEARCHES, 1, is(READS, NOSCRIPT)),
+
   // What only Pika has
   PKCONSISTENCY(ON_SESSION, PIKA, -1, is(NOSCRIPT, FAST, NO_MULTI, LEVEL_2)),
   PKCOST(ON_SESSION, PIKA, 1, is(NOSCRIPT, FAST, NO_MULTI, LEVEL_2)),
@@ -420,6 +470,7 @@ public enum Command {
   PKHRSCANRANGE(IN_SLOT, PIKA, -4, is(READS), at(1, RO_ACCESS)),
   PKPART(BETWEEN_NODES, PIKA, -3, is(WRITES, DENYOOM, NOSCRIPT, LONG_IF_LARGE)),
   PKRUNAS(BETWEEN_NODES, PIKA, -4, is(MAY_REPLICATE, NOSCRIPT, LONG_IF_LARGE)),
+  PKSEARCH(BETWEEN_LEADERS, PIKA, -2, is(READS, NOSCRIPT)),
   PKTX(BETWEEN_NODES, PIKA, 2, is(MAY_REPLICATE, NOSCRIPT, LONG_IF_LARGE)),
   SCANX(OVER_TABLE, PIKA, -3, is(READS)),
   PKSCANRANGE(OVER_TABLE, PIKA, -4, is(READS)),
@@ -453,16 +504,12 @@ public enum Command {
   SLOTSCLEANUP(SLOTS, PIKA, -2, is(ADMIN)),
   SLOTSCLEANUPOFF(SLOTS, PIKA, -1, is(ADMIN));
 
-  /** Open addressing by {@link #hash}; at most a quarter full, so that most names are found at once. */
-  private static final @Nullable Command[] BY_HASH = byHash();
-  private static final ShortNames SHORT = shortNames();
-
   private final CommandSpec spec;
-  private final byte[] upperCaseName;
+  final byte[] upperCaseName;
 
   Command(Service service, Group group, int arity, Set<Flag> flags, KeySpec... keys) {
     // Redis writes underscores in the names of the read-only forms (SORT_RO), dashes elsewhere.
-    String upper = name().endsWith("_RO") ? name() : name().replace('_', '-');
+    String upper = name().endsWith("_RO") ? name() : group.spell(name());
     this.spec = new CommandSpec(upper.toLowerCase(Locale.ROOT), service, group, arity, flags, keys);
     this.upperCaseName = upper.getBytes(StandardCharsets.US_ASCII);
   }
@@ -474,73 +521,7 @@ public enum Command {
 
   /** The command of a name in a buffer; no allocation, for this is asked for every request. */
   public static @Nullable Command find(ByteBuf bytes, int index, int length) {
-    boolean isShort = length > 0 && length <= ShortNames.LONGEST
-        && index + ShortNames.LONGEST <= bytes.writerIndex();
-    Command quick = isShort ? SHORT.find(bytes.getLong(index), length) : null;
-    return quick == null || quick.upperCaseName.length != length ? findAny(bytes, index, length) : quick;
-  }
-
-  private static @Nullable Command findAny(ByteBuf bytes, int index, int length) {
-    int hash = 0;
-    for (int i = 0; i < length; i++) {
-      hash = hash(hash, upper(bytes.getByte(index + i)));
-    }
-    int place = place(hash);
-    for (Command found = BY_HASH[place]; found != null; found = BY_HASH[place]) {
-      if (found.isNamed(bytes, index, length)) {
-        return found;
-      }
-      place = (place + 1) & (BY_HASH.length - 1);
-    }
-    return null;
-  }
-
-  private boolean isNamed(ByteBuf bytes, int index, int length) {
-    if (length != upperCaseName.length) {
-      return false;
-    }
-    for (int i = 0; i < length; i++) {
-      if (upper(bytes.getByte(index + i)) != upperCaseName[i]) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private static int upper(byte letter) {
-    return letter >= 'a' && letter <= 'z' ? letter - 32 : letter;
-  }
-
-  private static int hash(int hash, int letter) {
-    return hash * 31 + letter;
-  }
-
-  private static int place(int hash) {
-    return (hash ^ hash >>> 11) & 2047;
-  }
-
-  private static ShortNames shortNames() {
-    ShortNames names = new ShortNames();
-    for (Command command : values()) {
-      names.add(command.upperCaseName, command);
-    }
-    return names;
-  }
-
-  private static @Nullable Command[] byHash() {
-    @Nullable Command[] table = new @Nullable Command[2048];
-    for (Command command : values()) {
-      int hash = 0;
-      for (byte letter : command.upperCaseName) {
-        hash = hash(hash, letter);
-      }
-      int place = place(hash);
-      while (table[place] != null) {
-        place = (place + 1) & (table.length - 1);
-      }
-      table[place] = command;
-    }
-    return table;
+    return CommandNames.find(bytes, index, length);
   }
 
   /** The row as a value, the same for commands and sub-commands. */

@@ -1,9 +1,11 @@
 package io.pika.proxy.protocol;
 
+import io.pika.core.model.FeatureLevel;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** What {@link Command} and {@link SubCommand} have in common: one row of the command table, with what follows from it. */
 public final class CommandSpec {
@@ -82,6 +84,15 @@ public final class CommandSpec {
 
   private static long bit(Flag flag) {
     return 1L << flag.ordinal();
+  }
+
+  /** The error below the feature level that the command needs, where the node that would run it may not know it. */
+  public Reply.@Nullable Err refusalAt(int featureLevel) {
+    int needed = group.isModule() ? FeatureLevel.SAFEGUARDS : has(Flag.LEVEL_2) ? FeatureLevel.SERVERLESS : 0;
+    return featureLevel >= needed
+        ? null
+        : Reply.error("ERR '" + redisName + "' needs feature level " + needed
+            + "; upgrade all nodes and run 'pika upgrade finalize'");
   }
 
   public Set<Category> categories() {

@@ -32,7 +32,10 @@ public enum Group {
   PUB_SUB_HELP("pubsub"),
   SENTINELS("sentinel"),
   /** Commands that only Pika has. */
-  PIKA("pika");
+  PIKA("pika"),
+  JSONS("json", Category.JSON),
+  BLOOMS("bf", Category.BLOOM),
+  SEARCHES("search", Category.SEARCH);
 
   private final String redisName;
   final Category[] categories;
@@ -40,6 +43,16 @@ public enum Group {
   Group(String redisName, Category... categories) {
     this.redisName = redisName;
     this.categories = categories;
+  }
+
+  /** Whether Redis has these commands in a module. Here they are built in from feature level 3. */
+  public boolean isModule() {
+    return this == JSONS || this == BLOOMS || this == SEARCHES;
+  }
+
+  /** The name of a command, from that of its constant. */
+  String spell(String constant) {
+    return isModule() ? constant.replaceFirst("_", ".") : constant.replace('_', '-');
   }
 
   public String redisName() {

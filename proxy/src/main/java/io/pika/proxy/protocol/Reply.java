@@ -169,6 +169,9 @@ public sealed interface Reply {
     }
   }
 
+  /** A reply whose structure depends on the protocol. It holds no buffers. */
+  record ByProtocol(Reply resp2, Reply resp3) implements Reply {}
+
   /** A reply that another node has encoded, in the session's protocol: its bytes go out as they are. */
   record Raw(ByteBuf bytes) implements Reply {}
 
@@ -304,7 +307,7 @@ public sealed interface Reply {
       case Map(List<Reply> items) -> releaseAll(items);
       case MapOrPairs(List<Reply> items) -> releaseAll(items);
       case Pairs(List<Reply> items) -> releaseAll(items);
-      case Simple _,Err _,Int _,Bulk _,Nil _,NullArray _,DoubleNumber _,Decimal _,Bool _,BigNumber _,Verbatim _ ->
+      case Simple _,Err _,Int _,Bulk _,Nil _,NullArray _,DoubleNumber _,Decimal _,Bool _,BigNumber _,Verbatim _,ByProtocol _ ->
         {
         }
     }

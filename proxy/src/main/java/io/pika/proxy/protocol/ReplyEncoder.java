@@ -54,6 +54,7 @@ public final class ReplyEncoder {
           ? ascii(value ? "#t\r\n" : "#f\r\n")
           : ascii(value ? ":1\r\n" : ":0\r\n"));
       case Reply.Verbatim(String format, String text) -> writeVerbatim(resp3, format, text, out);
+      case Reply.ByProtocol both -> encode(resp3 ? both.resp3() : both.resp2(), protocol, out);
       case Reply.Raw(ByteBuf bytes) -> out.writeBytes(bytes, bytes.readerIndex(), bytes.readableBytes());
       case Reply.InPieces _ -> throw new IllegalArgumentException("a reply in pieces is not written at once");
     }

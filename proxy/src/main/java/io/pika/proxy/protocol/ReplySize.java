@@ -32,6 +32,7 @@ public final class ReplySize {
     return switch (reply) {
       case Reply.Bulk(byte[] bytes) -> SMALL + bytes.length;
       case Reply.Raw raw -> SMALL + raw.bytes().readableBytes();
+      case Reply.ByProtocol both -> Math.max(of(both.resp2()), of(both.resp3()));
       case Reply.InPieces _ -> IN_PIECES;
       case Reply.Array(List<Reply> items) -> of(items);
       case Reply.Set(List<Reply> items) -> of(items);

@@ -4,10 +4,11 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** The cost of a command, as published in docs/usage.md. It depends only on the command and its bytes on the wire. A hot path. */
+/** The cost of a command, as published in docs/usage.md. It depends on the command and its bytes on the wire. A hot path. */
 public final class RequestUnits {
   private static final int UNIT_BYTES = 1024;
   private static final int WRITE_WEIGHT = 2;
+  private static final int INDEX_ROWS_PER_UNIT = 100;
   private static final Set<Command> WRITES = EnumSet
       .copyOf(Arrays.stream(Command.values()).filter(RequestUnits::writes).toList());
   private static final Set<Command> BILLED_ON_SESSION = EnumSet.of(Command.EXEC, Command.PUBLISH,
@@ -27,6 +28,11 @@ public final class RequestUnits {
   public static long of(Command command, long bytes) {
     long blocks = (bytes + UNIT_BYTES - 1) / UNIT_BYTES;
     return WRITES.contains(command) ? WRITE_WEIGHT * blocks : blocks;
+  }
+
+  /** What a search costs beside its bytes. */
+  public static long ofIndexRows(long rows) {
+    return rows / INDEX_ROWS_PER_UNIT;
   }
 
   /** Logins, health checks and introspection. */

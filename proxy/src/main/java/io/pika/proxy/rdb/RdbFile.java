@@ -62,6 +62,11 @@ public final class RdbFile {
 
     /** Data outside any key, such as the definition of a search index. */
     void auxiliary(String moduleType);
+
+    /** Whether keys of this module type are returned as entries instead. */
+    default boolean reads(RdbType type) {
+      return false;
+    }
   }
 
   private final RdbInput in;
@@ -127,10 +132,10 @@ public final class RdbFile {
     in.startCopy(bytesMax);
   }
 
-  /** The value that was read, as DUMP would give it; null: it was too long. */
+  /** The value that was read, as DUMP would give it; null: it was too long, or is a {@link ModuleValue}. */
   public byte @Nullable [] keptValue(RdbType told) {
     byte[] value = in.endCopy();
-    return value == null ? null : Payload.of(told, value);
+    return value == null || told.kind().isModule() ? null : Payload.of(told, value);
   }
 
   /** What was skipped of the value that was read last. */
@@ -200,7 +205,10 @@ public final class RdbFile {
           return Optional.of(new Library(reader.takeString()));
         }
         case MODULE_2, MODULE_AUX -> {
-          skipModule(code);
+          Optional<RdbEntry> key = takeModule(code, expireAtMs);
+          if (key.isPresent()) {
+            return key;
+          }
           expireAtMs = 0;
         }
         case END -> {
@@ -238,16 +246,24 @@ public final class RdbFile {
     }
   }
 
-  private void skipModule(int code) throws IOException {
+  /** Empty if the entry was skipped. */
+  private Optional<RdbEntry> takeModule(int code, long expireAtMs) throws IOException {
     if (modules == null) {
       throw unsupported(code);
     }
     if (code == MODULE_AUX) {
-      modules.auxiliary(ModuleDump.skip(reader));
-    } else {
-      byte[] name = reader.takeString();
-      modules.key(database, name, ModuleDump.skip(reader));
+      modules.auxiliary(ModuleDump.skip(reader.takeLength(), reader));
+      return Optional.empty();
     }
+    byte[] name = reader.takeString();
+    long id = reader.takeLength();
+    RdbType known = ModuleDump.typeOf(id);
+    if (known == null || !modules.reads(known)) {
+      modules.key(database, name, ModuleDump.skip(id, reader));
+      return Optional.empty();
+    }
+    type = known;
+    return Optional.of(new Key(database, name, known, expireAtMs));
   }
 
   private RdbType known(int code) throws RdbDamage {

@@ -7,6 +7,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the primitives of the RDB format from a payload or a file. Nothing is allocated that the bytes that are left do
@@ -34,6 +36,7 @@ public final class RdbReader {
   private final long bytesMax;
   private final long stringBytesMax;
   private long taken;
+  private @Nullable String unsupportedModule;
   private int version = RdbVersion.WRITTEN;
   private final Map<UnsupportedPart, Long> skipped = new EnumMap<>(UnsupportedPart.class);
 
@@ -119,11 +122,19 @@ public final class RdbReader {
   }
 
   public RdbType takeType() {
-    RdbType type = RdbType.of(takeByte(), version);
+    int code = takeByte();
+    long module = code == RdbType.MODULE_CODE ? takeLength() : 0;
+    RdbType type = module == 0 ? RdbType.of(code, version) : ModuleDump.typeOf(module);
     if (type == null) {
+      unsupportedModule = module == 0 ? null : ModuleDump.describe(module);
       throw new DamagedException("unknown value type");
     }
     return type;
+  }
+
+  /** The module type that {@link #takeType} has refused, if any. */
+  public Optional<String> unsupportedModule() {
+    return Optional.ofNullable(unsupportedModule);
   }
 
   /** An unsigned number of up to 64 bits. */

@@ -1,6 +1,8 @@
 package io.pika.proxy.rdb;
 
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -38,11 +40,32 @@ public enum RdbType {
   /** With idempotent producers. */
   STREAM_LISTPACKS_4(26, Kind.STREAM, 13),
   /** With pending entries that no consumer owns. */
-  STREAM_LISTPACKS_5(27, Kind.STREAM, 14);
+  STREAM_LISTPACKS_5(27, Kind.STREAM, 14),
+  /** Module types share a code, and differ in the id that follows it. */
+  JSON(RdbType.MODULE_CODE, Kind.JSON),
+  BLOOM(RdbType.MODULE_CODE, Kind.BLOOM);
+
+  static final int MODULE_CODE = 7;
 
   /** What a client calls the type. */
   public enum Kind {
-    STRING, LIST, SET, HASH, ZSET, STREAM
+    STRING, LIST, SET, HASH, ZSET, STREAM, JSON, BLOOM;
+
+    /** As TYPE returns it. */
+    public String typeName() {
+      return switch (this) {
+        case JSON -> "ReJSON-RL";
+        case BLOOM -> "MBbloom--";
+        default -> name().toLowerCase(Locale.ROOT);
+      };
+    }
+
+    public static @Nullable Kind named(String typeName) {
+      return Arrays.stream(values()).filter(kind -> kind.typeName().equalsIgnoreCase(typeName)).findAny()
+          .orElse(null);
+    }
+
+    public boolean isModule() { return this == JSON || this == BLOOM; }
   }
 
   private static final Map<Integer, RdbType> BY_CODE = new HashMap<>();
@@ -51,6 +74,7 @@ public enum RdbType {
     for (RdbType type : values()) {
       BY_CODE.put(type.code, type);
     }
+    BY_CODE.remove(MODULE_CODE);
   }
 
   private final int code;

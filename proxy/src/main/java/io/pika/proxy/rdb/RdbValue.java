@@ -20,6 +20,9 @@ public interface RdbValue {
 
   StreamDump.Sink stream();
 
+  /** A JSON document or a Bloom filter. Takers that store nothing may ignore it. */
+  default void module(ModuleValue value) {}
+
   /** Reads what follows a type. */
   static void read(RdbType type, RdbReader in, RdbValue to) {
     switch (type.kind()) {
@@ -33,6 +36,7 @@ public interface RdbValue {
         }
       });
       case ZSET -> SortedSetDump.read(type, in, to::scored);
+      case JSON, BLOOM -> to.module(ModuleValue.read(type, in));
       case STREAM -> StreamReader.read(type, in, to.stream());
     }
   }

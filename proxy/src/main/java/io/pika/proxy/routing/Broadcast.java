@@ -33,7 +33,7 @@ final class Broadcast {
       case COMPACT, COMPACTRANGE -> everywhere(call, result -> sink.reply(allOk(result)));
       case DBSIZE -> count(call, sink);
       case FLUSHDB, FLUSHALL -> everywhere(call, result -> sink.reply(allOk(result)));
-      case KEYS -> everywhere(call, result -> sink.reply(concatenated(result)));
+      case KEYS, PKSEARCH -> everywhere(call, result -> sink.reply(concatenated(result)));
       case RANDOMKEY -> everywhere(call.with(Command.DBSIZE),
           result -> new RandomKeyWalk(ranges, call, random, sink).start(result));
       case SCAN -> new ScanWalk(ranges, call, sink).start();

@@ -19,7 +19,8 @@ public final class ReplyReader {
   private static final int MAX_LINE = 64 << 10;
   /** The shortest element, a null of RESP3. */
   private static final int MIN_ELEMENT = 3;
-  private static final int MAX_DEPTH = 8;
+  /** JSON.RESP of the deepest document, inside a transaction. */
+  private static final int MAX_DEPTH = 136;
 
   private final ByteBuf bytes;
   private int at;

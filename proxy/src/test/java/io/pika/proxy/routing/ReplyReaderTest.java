@@ -45,7 +45,7 @@ final class ReplyReaderTest {
   void whatMakesNoSenseIsAnErrorAndGivesTheBufferBack() {
     for (String bytes : List.of("", "x", ":\r\n", ":1", ":1\r", ":1\r\n:2\r\n", "$5\r\nab\r\n", "$2\r\nabcd",
         "$-2\r\n",
-        "*2\r\n:1\r\n", "*99999999\r\n", "*-3\r\n", "*1\r\n".repeat(10) + ":1\r\n",
+        "*2\r\n:1\r\n", "*99999999\r\n", "*-3\r\n", "*1\r\n".repeat(200) + ":1\r\n",
         "$9999999999\r\n", "+no end")) {
       assertThat(open(bytes)).as(bytes).isEqualTo(ReplyReader.NONSENSE);
     }

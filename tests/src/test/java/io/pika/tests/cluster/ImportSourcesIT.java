@@ -236,14 +236,16 @@ class ImportSourcesIT {
   @Test
   void gzipIsReadAndModuleKeysAreNamed(TestCluster cluster) throws IOException {
     ImportTarget table = ImportTarget.create(cluster, "import-files", directory);
-    // The JSON key j with an expiry time, then the string a without one.
-    Path plain = rdb("fc0000000000100000" + "07016a8145e25238df912c0305027b7d00" + "0001610135");
+    // The JSON key j in the binary encoding with an expiry time, the string a without one, and the JSON key t as text.
+    Path plain = rdb("fc0000000000100000" + "07016a8145e25238df912c0405027b7d00" + "0001610135"
+        + "0701748145e25238df912c0305027b7d00");
     Path packed = directory.resolve("dump.rdb.gz");
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(packed))) {
       Files.copy(plain, out);
     }
     assertThat(table.run(0, packed.toString(), "--skip-modules"))
-        .contains("skipped 1 key of type ReJSON-RL: j");
+        .contains("skipped 1 key of type ReJSON-RL (encoding version 4): j");
+    assertThat(table.call("JSON.GET t").text()).isEqualTo("{}");
     assertThat(table.call("GET a").text()).isEqualTo("5");
     assertThat(table.call("TTL a").number()).isEqualTo(-1);
     assertThat(table.run(1, plain.toString(), "--replace")).contains("left out 1 key of type ReJSON-RL");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.LoginToken;
 import io.pika.core.tls.PemFiles;
+import io.pika.testkit.dataset.SearchModel;
 import io.pika.testkit.process.FreePort;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
@@ -89,6 +90,21 @@ class HttpApiIT {
       app.assertSquares(4);
       app.assertSquares(5);
     }
+  }
+
+  @Test
+  void indexesSurviveASuspendWithAndWithoutDocuments() throws IOException {
+    cluster.createTable("acme/db8");
+    SearchModel model = new SearchModel(1, 100);
+    try (RespConnection client = cluster.connect("acme/db8")) {
+      SearchModel.createIndexes(client);
+      cluster.suspend("acme/db8");
+      model.write(client, 200);
+      cluster.suspend("acme/db8");
+      model.write(client, 50);
+      assertThat(model.check(client, 5)).isGreaterThan(20);
+    }
+    assertThat(console("acme/db8", "commands", "FT.SEARCH hash absent")).contains("{'result':[0]}");
   }
 
   @Test

@@ -92,7 +92,7 @@ public final class KeyTransfers {
       if (to.find(target.key) == null) {
         to.announce('n', "new", target.key);
       }
-      to.put(target.key, entry.type() == Entry.STRING ? entry : AnyKey.copied(from, to, entry));
+      to.put(target.key, !entry.isCollection() ? entry : AnyKey.copied(from, to, entry));
       to.announce(GENERIC, kind == Kind.MOVE ? "move_to" : "copy_to", target.key);
       if (kind == Kind.MOVE) {
         from.delete(source.key);

@@ -37,6 +37,13 @@ record KeyPattern(Bytes text, Glob glob, boolean reads, boolean writes) {
         && glob.surelyMatches(key, budget);
   }
 
+  /** A pattern that ends with a star and matches the prefix matches whatever follows it. */
+  boolean admitsAllWith(Bytes prefix, KeyAccess access, IntConsumer budget) {
+    String pattern = text.utf8();
+    return pattern.endsWith("*") && !pattern.endsWith("\\*") && !pattern.contains("[")
+        && admits(prefix.array(), access, budget);
+  }
+
   boolean readsAll() {
     return reads && text.equals(ALL);
   }

@@ -210,6 +210,10 @@ final class Selector {
     return true;
   }
 
+  boolean admitsKeysWith(Bytes prefix, KeyAccess access, IntConsumer budget) {
+    return allKeys || anyWithinBudget(keys, pattern -> pattern.admitsAllWith(prefix, access, budget));
+  }
+
   private boolean admitsKey(byte[] key, KeyAccess access, IntConsumer budget) {
     return anyWithinBudget(keys, pattern -> pattern.admits(key, access, budget));
   }

@@ -5,6 +5,7 @@ import io.pika.core.model.StoredUser;
 import io.pika.node.acl.UserFlags.Sanitizing;
 import io.pika.node.isolation.PatternBudgets;
 import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.KeyAccess;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.StreakRequests;
 import io.pika.proxy.protocol.SubCommand;
@@ -145,6 +146,15 @@ public final class User {
     IntConsumer budget = budgets.get();
     return everything || command != null && selectors.stream().anyMatch(
         selector -> selector.readsAllKeys() && selector.denial(request, command, subCommand, budget) == null);
+  }
+
+  /** Whether a set of rights that allows the request also gives an access to every key with the prefix. */
+  public boolean mayUseKeysWith(Bytes prefix, KeyAccess access, Request request) {
+    Command command = request.command();
+    IntConsumer budget = budgets.get();
+    return command != null
+        && selectors.stream().anyMatch(selector -> selector.admitsKeysWith(prefix, access, budget)
+            && selector.denial(request, command, request.subCommand(), budget) == null);
   }
 
   /** Every command, on every key and channel. */

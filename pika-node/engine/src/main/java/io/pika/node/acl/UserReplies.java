@@ -1,6 +1,7 @@
 package io.pika.node.acl;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.FeatureLevel;
 import io.pika.proxy.protocol.Category;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.CommandSpec;
@@ -11,6 +12,7 @@ import io.pika.proxy.protocol.SubCommand;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -112,8 +114,11 @@ public final class UserReplies {
   }
 
   /** CAT without a category. */
-  public static Reply categories() {
-    return Reply.array(Arrays.stream(Category.values())
+  public static Reply categories(int featureLevel) {
+    return Reply.array(EnumSet
+        .range(Category.KEYSPACE,
+            featureLevel >= FeatureLevel.SAFEGUARDS ? Category.SEARCH : Category.SCRIPTING)
+        .stream()
         .map(category -> Reply.bulk(category.name().toLowerCase(Locale.ROOT))).toList());
   }
 

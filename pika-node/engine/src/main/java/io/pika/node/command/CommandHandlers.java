@@ -1,5 +1,6 @@
 package io.pika.node.command;
 
+import io.pika.node.bloom.BloomHandlers;
 import io.pika.node.command.args.Limits;
 import io.pika.node.command.generic.BlockingCommands;
 import io.pika.node.command.generic.KeyCommands;
@@ -30,9 +31,17 @@ import io.pika.node.command.zset.GeoCommands;
 import io.pika.node.command.zset.SortedSetAlgebraCommands;
 import io.pika.node.command.zset.SortedSetCommands;
 import io.pika.node.command.zset.SortedSetRangeCommands;
+import io.pika.node.engine.task.KeyHandler;
+import io.pika.node.json.JsonHandlers;
+import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.generic.Dumps;
 import io.pika.node.type.list.Lists;
 import io.pika.node.type.string.Strings;
+import io.pika.proxy.protocol.Args;
+import io.pika.proxy.protocol.CommandSpec;
+import io.pika.proxy.protocol.RefusalException;
+import io.pika.proxy.protocol.Reply;
+import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 
 /** Binds the commands of every data type into one registry. */
@@ -77,9 +86,27 @@ public final class CommandHandlers {
     new SortCommands(new Lists(), limits, scripts.tables()).bind(handlers);
     bindStreams(handlers, limits, elements);
     new OneSlotTableCommands(limits, random, scripts.tables()).bind(handlers);
+    bindModules(handlers);
     new PartCommands(handlers, limits).bind();
     new BlockingCommands(new Lists(), limits).bind(handlers);
     return handlers;
+  }
+
+  private static void bindModules(HandlerRegistry handlers) {
+    JsonHandlers.forEachCommand((row, handler) -> handlers.on(row, fromItsLevel(row.spec(), handler)));
+    JsonHandlers.forEachSubCommand((row, handler) -> handlers.on(row, fromItsLevel(row.spec(), handler)));
+    BloomHandlers.forEachCommand((row, handler) -> handlers.on(row, fromItsLevel(row.spec(), handler)));
+  }
+
+  /** The calls of a script have not passed the session's check of the feature level. */
+  private static KeyHandler fromItsLevel(CommandSpec row, BiFunction<Args, KeySpace, Reply> handler) {
+    return (args, keys) -> {
+      Reply.Err tooEarly = row.refusalAt(keys.featureLevel());
+      if (tooEarly != null) {
+        throw new RefusalException(tooEarly);
+      }
+      return handler.apply(args, keys);
+    };
   }
 
   private static void bindStreams(HandlerRegistry handlers, Limits limits, ElementReplies elements) {

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -66,7 +67,8 @@ final class RuleDice {
       case 0 -> one(SWITCHES);
       case 1, 2 -> one(SIGNS) + one(GLOBS);
       case 3 -> (random.nextBoolean() ? "+" : "-") + "@"
-          + one(List.of(Category.values())).name().toLowerCase(Locale.ROOT);
+          + one(List.copyOf(EnumSet.range(Category.KEYSPACE, Category.SCRIPTING))).name()
+              .toLowerCase(Locale.ROOT);
       case 4 -> "+" + one(commands).redisName() + "|" + one(ARGUMENTS);
       default -> (random.nextBoolean() ? "+" : "-") + name();
     };

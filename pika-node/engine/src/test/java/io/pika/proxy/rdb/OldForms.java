@@ -14,7 +14,7 @@ import java.util.Random;
 public final class OldForms {
   /** The types that Redis 7.0 knows. */
   static final List<RdbType> TYPES = Arrays.stream(RdbType.values())
-      .filter(type -> type.version() == RdbVersion.WRITTEN).toList();
+      .filter(type -> type.version() == RdbVersion.WRITTEN && !type.kind().isModule()).toList();
 
   private final Random random;
 

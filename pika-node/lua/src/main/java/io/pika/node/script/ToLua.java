@@ -40,6 +40,7 @@ final class ToLua {
       case Reply.Verbatim(String format, String text) -> resp == 3
           ? verbatim(state, format, text)
           : text(state, text);
+      case Reply.ByProtocol both -> value(state, resp == 3 ? both.resp3() : both.resp2(), resp);
       case Reply.Raw _,Reply.InPieces _ ->
         throw new IllegalStateException("within a script a reply is whole and not encoded yet");
     };

@@ -21,7 +21,6 @@ import io.pika.node.coordinator.transport.CrossTableRelay;
 import io.pika.node.engine.eviction.Evictor;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.executor.Workers;
-import io.pika.node.engine.scan.RangeExecutor;
 import io.pika.node.gateway.ExpiryEventWakes;
 import io.pika.node.gateway.GatewayMetrics;
 import io.pika.node.gateway.discovery.ClusterView;
@@ -57,6 +56,7 @@ import io.pika.node.server.connection.Transactions;
 import io.pika.node.server.connection.UserChanges;
 import io.pika.node.server.connection.WakeOrder;
 import io.pika.node.server.handler.AclCommands;
+import io.pika.node.server.handler.BuiltInModules;
 import io.pika.node.server.handler.ClientCommands;
 import io.pika.node.server.handler.ClusterCommand;
 import io.pika.node.server.handler.CommandCommands;
@@ -82,7 +82,6 @@ import io.pika.node.server.local.EventLoopFastPath;
 import io.pika.node.server.local.FollowerReads;
 import io.pika.node.server.local.LocalBlockedRequests;
 import io.pika.node.server.local.LocalWork;
-import io.pika.node.server.local.RangeCommands;
 import io.pika.node.server.local.RangeRunner;
 import io.pika.node.server.local.ScriptAudience;
 import io.pika.node.server.local.ScriptOwners;
@@ -151,6 +150,7 @@ public final class NodeServer implements AutoCloseable {
   private final LongReplies longReplies;
   private final SlotJobs jobs;
   private final SyncCommands sync;
+  private final TableWideCommands tableWide;
   private final RangeRunner ranges;
   private final Activator activator;
   private final TableActivity activity;
@@ -209,8 +209,8 @@ public final class NodeServer implements AutoCloseable {
             parts.random(), scripts, longReplies)
         .around(keyEvents::observed));
     this.sync = new SyncCommands(parts, users, this::router);
-    this.ranges = sync
-        .around(parts.engine().executor().map(this::rangeCommands).orElse(RangeRunner.REFUSING));
+    this.tableWide = new TableWideCommands(parts, pools);
+    this.ranges = sync.around(tableWide.atLeader());
     this.activator = new Activator(parts.topology(), parts.waker(), parts.upstream(), parts.timer(),
         parts.wakeTimeout());
     this.activity = new TableActivity(parts.topology(), parts.engine());
@@ -276,11 +276,6 @@ public final class NodeServer implements AutoCloseable {
     return router;
   }
 
-  private RangeRunner rangeCommands(SlotExecutor executor) {
-    return new RangeCommands(new RangeExecutor(executor, RouterOptions.DEFAULTS.maxReplyBytes()),
-        pools.ranges, pools.counts, parts.random(), table -> slots(table).partitioner());
-  }
-
   private void attach(SlotExecutor executor) {
     jobs.handlers().aroundReads(CountedReads.in(executor.store()));
     executor.store().followFeatureLevel(() -> parts.topology().config().featureLevel());
@@ -319,7 +314,7 @@ public final class NodeServer implements AutoCloseable {
     KeyRouter keys = new KeyRouter(parts.topology(), router, copyReads, scripting, scripts, pools.functions);
     Transactions transactions = new Transactions(access, keys, checks::refusalAtExec);
     Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics,
-        new DatabaseCommands(access, router, keys, transfers),
+        new DatabaseCommands(access, router, tableWide.withSearch(keys, router, users), transfers),
         transactions, blocking(), pubSub::isBusy, eventSettings::isOn, observers,
         replicas.router(),
         new TableSwitches(parts.topology(), admission.quotas, pubSub.subscriptions(), observers),
@@ -347,6 +342,7 @@ public final class NodeServer implements AutoCloseable {
             new AclCommands(users, access, login, parts.attachments(), pools.users, accessLog,
                 parts.random())::run)
         .on(Command.COMMAND, CommandCommands::run).on(Command.INFO, info::run)
+        .on(Command.MODULE, new BuiltInModules(parts.topology())::list)
         .on(Command.BGSAVE, saves::bgsave).on(Command.LASTSAVE, saves::lastsave)
         .on(Command.SLOWLOG, new SlowLogCommands(slowLog)::run)
         .on(Command.SCRIPT, scripting::script).on(Command.FUNCTION, scripting::function);
@@ -516,12 +512,13 @@ public final class NodeServer implements AutoCloseable {
     return sync.metrics();
   }
 
-  /** Of the limits on clients: logins, connections, loaded scripts and eviction. */
+  /** Of the limits on clients: logins, connections, loaded scripts and eviction; and of search. */
   public MeterBinder accessMetrics() {
     return registry -> {
       admission.bindTo(registry);
       evictors.forEach(evictor -> evictor.bindTo(registry));
       new ScriptMetrics(scriptCache).bindTo(registry);
+      tableWide.bindTo(registry);
     };
   }
 

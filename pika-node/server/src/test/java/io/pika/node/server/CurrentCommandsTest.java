@@ -175,7 +175,9 @@ class CurrentCommandsTest {
   void newerRowsHaveTheArityFlagsAndCategoriesOfTheirOrigin() throws IOException {
     RespConnection ours = node.connect();
     for (Command command : Command.values()) {
-      if (CommandDocs.of(command.spec()).isAfterRedis70() || command == Command.ZRANK
+      // The packaged Redis has no modules.
+      if ((CommandDocs.of(command.spec()).isAfterRedis70() && !command.spec().group().isModule())
+          || command == Command.ZRANK
           || command == Command.ZREVRANK) {
         try (RespConnection theirs = (command == Command.DELIFEQ ? valkey : redis).connect()) {
           String[] info = {"COMMAND", "INFO", command.redisName()};

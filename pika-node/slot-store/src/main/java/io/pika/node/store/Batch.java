@@ -60,7 +60,7 @@ public final class Batch {
 
   /** The command that runs. */
   private @Nullable SlotView current;
-  private long epoch;
+  long epoch;
   private boolean changed;
   private int undosBefore;
   private int recordBefore;
@@ -525,7 +525,9 @@ public final class Batch {
   /** The running command writes elements of a collection. */
   void touch(long collection) {
     SlotView view = running();
-    view.state().touch(collection);
+    if (new SlotIndexes(this, view).touch(collection)) {
+      view.state().touch(collection);
+    }
     if (view.changes != null) {
       view.changes.changed(collection);
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Keeps the keys that have a {@link Cleanup} in the expiry index, and runs the steps that are due. */
 final class Cleanups {
   /** The value of an index entry that does not stand for the key's own expiry. */
-  private static final byte[] CLEANUP_ONLY = {1};
+  static final byte[] CLEANUP_ONLY = {1};
 
   private Cleanups() {}
 

@@ -44,7 +44,8 @@ final class ExpiryPass {
           slot.foundFirstExpiry(cursor.key(), epoch);
         }
         long at = Layout.dueOf(cursor.key());
-        if (at > view.nowMs() || due.size() == limit || bytes >= SlotView.BYTES_AT_ONCE) {
+        if (at > view.nowMs() || due.size() == limit || isFull(due.size())
+            || bytes >= SlotView.BYTES_AT_ONCE) {
           next = at;
         } else {
           due.add(cursor.key());
@@ -56,6 +57,9 @@ final class ExpiryPass {
     long keysBefore = slot.keys();
     next = Math.min(next, expireAll(due, strays));
     slot.clearExpirySchedule();
+    if (due.stream().anyMatch(SlotIndexes::isBackfill)) {
+      new SlotIndexes(batch, view).backfill();
+    }
     if (strays != null && !deleteStrays(strays)) {
       next = view.nowMs();
     }
@@ -66,6 +70,10 @@ final class ExpiryPass {
     return (int) (keysBefore - slot.keys());
   }
 
+  private boolean isFull(int deletes) {
+    return new SlotIndexes(batch, view).deletesPerRecord(deletes + 1) <= deletes;
+  }
+
   /** Keys that miss stay due. If all do, their data is fetched together. */
   private long expireAll(List<byte[]> due, @Nullable OrphanedKeys strays) {
     long next = SlotState.NEVER;
@@ -74,6 +82,7 @@ final class ExpiryPass {
       Batch.Savepoint before = batch.savepoint();
       try {
         next = Math.min(next, expire(listing, strays, new CleanupBudget(due.size())));
+        view.flushCollections();
       } catch (CacheMissException miss) {
         batch.takeBack(before);
         next = view.nowMs();
@@ -123,7 +132,8 @@ final class ExpiryPass {
     try (SlotCursor cursor = new SlotCursor(batch.meter(), slot, engine, Layout.META_FROM, Layout.META_TO)) {
       cursor.seek(from);
       long bytes = 0;
-      for (int i = 0; i < SlotView.STRAYS_AT_ONCE && bytes < SlotView.BYTES_AT_ONCE && !ended; i++) {
+      for (int i = 0; i < SlotView.STRAYS_AT_ONCE && bytes < SlotView.BYTES_AT_ONCE && !ended
+          && !isFull(found.size()); i++) {
         ended = !cursor.next();
         if (!ended) {
           byte[] key = cursor.key();
@@ -148,6 +158,7 @@ final class ExpiryPass {
       batch.put(slot, HashedKey.of(Layout.STRAYS_KEY), strays.from(from).encode());
     }
     view.forgetRead();
+    found.forEach((key, entry) -> view.reindex(Layout.userKey(key), entry));
     return ended;
   }
 }

@@ -4,6 +4,7 @@ import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memtable.MemtableEntries;
+import io.pika.node.store.slot.OrphanedKeys;
 import io.pika.node.store.slot.SlotCursor;
 import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
@@ -16,6 +17,7 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +112,23 @@ public final class InternalKeys {
     }
   }
 
+  /** How many keys a bulk delete may take into one record: fewer than usual if the slot has search indexes. */
+  public int deletesPerRecord(int usual) {
+    return new SlotIndexes(batch, view).deletesPerRecord(usual);
+  }
+
+  /** Runs a step of the search indexes' backfill. The expirer runs the others. */
+  public void backfillIndexes() {
+    new SlotIndexes(batch, view).backfill();
+  }
+
+  /** Tells the slot's own keys from orphaned ones. Empty if it has no orphans. */
+  public Optional<Predicate<byte[]>> ownKeysAfterSplit() {
+    int slot = view.slot();
+    return Optional.ofNullable(OrphanedKeys.of(view.state(), batch.reader(view.state())))
+        .map(orphans -> key -> orphans.isOwn(slot, key));
+  }
+
   /** Reads the slot's keys at a transaction's time. */
   public <T> T readAt(long timeMs, Function<KeySpace, T> read) {
     long batchMs = batch.nowMs();
@@ -126,6 +145,7 @@ public final class InternalKeys {
     batch.record(view.state());
     readAt(timeMs, keys -> {
       write.accept(keys);
+      view.flushCollections();
       return keys;
     });
   }

@@ -7,12 +7,13 @@ import io.pika.node.store.api.KeyVisitor;
 import io.pika.node.store.api.ScanPage;
 import io.pika.node.store.engine.KeyReader;
 import io.pika.node.store.format.Layout;
-import io.pika.node.store.undo.BufferedVisitor;
 import io.pika.node.store.slot.KeyCursor;
 import io.pika.node.store.slot.OrphanedKeys;
 import io.pika.node.store.slot.RandomDraw;
 import io.pika.node.store.slot.SlotCursor;
 import io.pika.node.store.slot.SlotState;
+import io.pika.node.store.slot.WatchLog;
+import io.pika.node.store.undo.BufferedVisitor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the live keys of a slot for its {@link SlotView}: scans, ordered walks and random picks. */
+/** The operations of a {@link SlotView} on all its keys: scans, ordered walks, random picks and FLUSHDB. */
 final class SlotKeys {
   /** A page ends after this much work beyond one step per key, because event loops wait for its lock. */
   private static final int PAGE_WORK = 8192;
@@ -102,6 +103,31 @@ final class SlotKeys {
       }
     }
     return null;
+  }
+
+  /** Deletes the search indexes too, as Redis does. */
+  void clear() {
+    if (slot.keys() == 0 && !new SlotIndexes(batch, view).exist()) {
+      return;
+    }
+    new SlotIndexes(batch, view).catalogChanged();
+    slot.reads().forgetAll();
+    if (batch.mayMiss() || new InternalKeys(batch, slot.table(), slot.slot()).hasTransactionRows()) {
+      batch.deleteRange(slot, Layout.DATA_FROM, Layout.INTERNAL_FROM);
+      batch.deleteRange(slot, Layout.INTERNAL_TO, Layout.DATA_TO);
+    } else {
+      batch.deleteRange(slot, Layout.DATA_FROM, Layout.DATA_TO);
+    }
+    slot.resetKeyCount(0);
+    slot.touchAll();
+    if (view.changes != null) {
+      view.changes.cleared();
+    }
+    WatchLog log = slot.watchLog();
+    if (log != null) {
+      log.cleared(slot.index() + 1);
+    }
+    view.forgetRead();
   }
 
   private KeySpan bounds(@Nullable OrphanedKeys strays) {

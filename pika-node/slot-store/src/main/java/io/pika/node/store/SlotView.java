@@ -23,6 +23,7 @@ import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.WatchLog;
+import io.pika.node.store.undo.ChangedKeys;
 import io.pika.node.store.undo.CounterUndo;
 import io.pika.node.store.undo.SlotChanges;
 import io.pika.node.store.watch.SlotWatches;
@@ -59,6 +60,8 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   private byte @Nullable [] lastFound;
   /** Null until a command opens a packed or new collection. */
   private @Nullable OpenCollections collections;
+  /** Null until a command uses a document that may be indexed. */
+  @Nullable ChangedKeys documents;
   /** See {@link #isRewrittenTooOften}. */
   private @Nullable Set<Long> rewritten;
   /** The epoch at which {@link StringsInPlace} may work here. */
@@ -149,6 +152,10 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   /** Decodes an entry, and makes the elements in it available. */
   Entry open(byte[] key, byte[] entry) {
+    ChangedKeys tracked = entry[0] == Entry.HASH ? documentsIfIndexed(entry) : null;
+    if (tracked != null) {
+      tracked.found(key, entry);
+    }
     if (Layout.isPacked(entry)) {
       collections().open(key, entry);
     }
@@ -170,8 +177,29 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     return collections != null && Layout.isCollection(entry) ? opened(Layout.collectionOf(entry)) : null;
   }
 
-  /** Writes and closes the open collections, at a savepoint or at the end of a command. */
+  private @Nullable ChangedKeys documentsIfIndexed(byte @Nullable [] entry) {
+    if (entry == null || (entry[0] != Entry.HASH && entry[0] != Entry.JSON)
+        || !slot.mayBeIndexed(batch.epoch)) {
+      return null;
+    }
+    documents = documents == null ? new ChangedKeys() : documents;
+    return documents;
+  }
+
+  /** A key has or had this entry, and its index rows may have to change. */
+  void reindex(byte[] key, byte @Nullable [] entry) {
+    ChangedKeys tracked = documentsIfIndexed(entry);
+    if (tracked != null) {
+      tracked.changed(key);
+    }
+  }
+
+  /** Updates the search indexes, and writes and closes the open collections, at a savepoint or at the end of a command. */
   void flushCollections() {
+    if (documents != null) {
+      new SlotIndexes(batch, this).update(documents.take());
+      documents = null;
+    }
     if (collections != null) {
       collections.flush();
       closeCollections();
@@ -293,6 +321,8 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
    * @param after is changed, if it expires
    */
   void write(byte[] key, HashedKey metaKey, byte @Nullable [] before, byte[] after) {
+    reindex(key, before);
+    reindex(key, after);
     changeExpiry(key, Layout.expiryField(before, 0), after);
     if (Layout.hasCleanup(after) || before != null && Layout.hasCleanup(before)) {
       Cleanups.relist(batch, this, key, before, after);
@@ -437,6 +467,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   /** Deletes a key whose elements have gone, or are to stay. */
   private void remove(byte[] key, byte[] before) {
+    reindex(key, before);
     PackedElements open = opened(before);
     if (open != null) {
       open.detach(key);
@@ -501,26 +532,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   @Override
   public void clear() {
-    if (slot.keys() == 0) {
-      return;
-    }
-    slot.reads().forgetAll();
-    if (batch.mayMiss() || new InternalKeys(batch, table, number).hasTransactionRows()) {
-      batch.deleteRange(slot, Layout.DATA_FROM, Layout.INTERNAL_FROM);
-      batch.deleteRange(slot, Layout.INTERNAL_TO, Layout.DATA_TO);
-    } else {
-      batch.deleteRange(slot, Layout.DATA_FROM, Layout.DATA_TO);
-    }
-    slot.resetKeyCount(0);
-    slot.touchAll();
-    if (changes != null) {
-      changes.cleared();
-    }
-    WatchLog log = slot.watchLog();
-    if (log != null) {
-      log.cleared(slot.index() + 1);
-    }
-    forgetRead();
+    new SlotKeys(batch, this, engine).clear();
   }
 
   WatchStamp watch(byte[] key, long epoch) {
@@ -538,6 +550,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   /** What was read is not to be trusted after effects were taken back. */
   void forgetRead() {
+    documents = null;
     closeCollections();
     lastKey = null;
   }

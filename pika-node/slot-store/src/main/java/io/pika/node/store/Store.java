@@ -13,12 +13,14 @@ import io.pika.node.log.disk.Disk;
 import io.pika.node.log.disk.RealDisk;
 import io.pika.node.store.api.ChangeListener;
 import io.pika.node.store.api.KeyAccesses;
+import io.pika.node.store.api.RemoteStats;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.StoreException.Kind;
 import io.pika.node.store.api.StoreIdentity;
 import io.pika.node.store.api.StoreOptions;
 import io.pika.node.store.api.StoreStats;
 import io.pika.node.store.api.WriteTotals;
+import io.pika.node.store.collection.DocumentIndexer;
 import io.pika.node.store.compaction.Compactor;
 import io.pika.node.store.compaction.SpaceReclaimer;
 import io.pika.node.store.engine.EngineMaintenance;
@@ -99,6 +101,7 @@ public final class Store implements AutoCloseable {
   private final AdmissionController admission = new AdmissionController(System::nanoTime);
   private volatile boolean tellsExpired;
   volatile IntSupplier featureLevel = () -> FeatureLevel.MIN;
+  volatile @Nullable DocumentIndexer indexer;
   volatile IntFunction<@Nullable ChangeListener> changeListeners = _ -> null;
   private final NodeLog log;
   private final LogReport report;
@@ -259,6 +262,11 @@ public final class Store implements AutoCloseable {
   /** @param byTable asked once per batch and slot; returns null if nobody listens */
   public void reportChanges(IntFunction<@Nullable ChangeListener> byTable) {
     changeListeners = byTable;
+  }
+
+  /** Set before the first write. */
+  public void indexWith(DocumentIndexer documents) {
+    indexer = documents;
   }
 
   boolean tellsExpired() {
@@ -554,5 +562,18 @@ public final class Store implements AutoCloseable {
   @Nullable
   KeyAccesses accesses(int table) {
     return accesses.isEmpty() ? null : accesses.get(table);
+  }
+
+  /** Keeps the engine out of the store's API. */
+  private record RemotePageCaches(RemoteEngine engine) implements PageCaches {
+    @Override
+    public void limit(int table, long bytes) {
+      engine.limitCache(table, bytes);
+    }
+
+    @Override
+    public RemoteStats stats(int table) {
+      return engine.stats(table);
+    }
   }
 }

@@ -73,6 +73,8 @@ public final class KeyRangeOptions {
       case "set" -> Entry.SET;
       case "zset" -> Entry.ZSET;
       case "stream" -> Entry.STREAM;
+      case "rejson-rl" -> Entry.JSON;
+      case "mbbloom--" -> Entry.BLOOM;
       default -> throw NO_TYPE;
     };
   }

@@ -1,6 +1,6 @@
 package io.pika.node.command.zset;
 
-import io.pika.node.type.zset.GeoPoint;
+import io.pika.node.geo.GeoPoint;
 import io.pika.node.type.zset.GeoShape;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Numbers;

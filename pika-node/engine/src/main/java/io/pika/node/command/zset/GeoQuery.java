@@ -1,8 +1,8 @@
 package io.pika.node.command.zset;
 
 import io.pika.node.command.args.RawArguments;
+import io.pika.node.geo.GeoPoint;
 import io.pika.node.store.api.KeySpace;
-import io.pika.node.type.zset.GeoPoint;
 import io.pika.node.type.zset.GeoShape;
 import io.pika.node.type.zset.Geos;
 import io.pika.node.type.zset.SortedSets;

@@ -67,7 +67,7 @@ public final class BigKeys {
         Entry entry = keys.find(name);
         if (entry != null && heavy.found(table, key.slot(), name, entry)) {
           found[0] = new BigKey(key.slot(), key.name(), entry.shownType(),
-              entry.shownType() == Entry.STRING ? 0 : entry.head().size(), KeySize.bytes(keys, name, entry));
+              !entry.hasElements() ? 0 : entry.head().size(), KeySize.bytes(keys, name, entry));
         }
         return true;
       });

@@ -76,7 +76,7 @@ final class KeySweep {
   }
 
   private static long size(KeySpace space, byte[] key, Entry entry) {
-    long rows = entry.type() == Entry.STRING || entry.type() == Entry.PAGED_STRING
+    long rows = !entry.hasElements()
         || entry.head().size() <= PackedRows.MAX_ELEMENTS ? 1 : entry.head().size();
     return KeySize.bytes(space, key, entry) + rows * ROW_BYTES
         + (entry.expires() ? ROW_BYTES + key.length : 0);

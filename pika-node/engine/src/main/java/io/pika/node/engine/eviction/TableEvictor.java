@@ -3,6 +3,7 @@ package io.pika.node.engine.eviction;
 import io.pika.core.model.EvictionPolicy;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.spi.NotLeaderException;
+import io.pika.node.store.InternalKeys;
 import io.pika.node.store.SlotStatistics;
 import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.Entry;
@@ -242,18 +243,20 @@ final class TableEvictor implements KeyAccesses {
         .filter(victim -> !(policy.isLru() || policy.isLfu())
             || sketch.score(victim.hash(), nowMs) <= victim.score())
         .toList();
-    int evicted = executor.oneSlot().run(table, slot, executor.leadership().epoch(table, slot), (_, keys) -> {
-      int deleted = 0;
-      for (Candidates.Candidate victim : unused) {
-        byte[] key = victim.key().array();
-        if ((policy.coversAllKeys() || expires(keys, key)) && keys.delete(key)) {
-          keys.announce('e', "evicted", key);
-          sketch.forget(victim.hash(), nowMs);
-          deleted++;
-        }
-      }
-      return deleted;
-    });
+    int evicted = executor.oneSlot().run(table, slot, executor.leadership().epoch(table, slot),
+        (batch, keys) -> {
+          int deleted = 0;
+          for (Candidates.Candidate victim : unused.subList(0,
+              new InternalKeys(batch, table, slot).deletesPerRecord(unused.size()))) {
+            byte[] key = victim.key().array();
+            if ((policy.coversAllKeys() || expires(keys, key)) && keys.delete(key)) {
+              keys.announce('e', "evicted", key);
+              sketch.forget(victim.hash(), nowMs);
+              deleted++;
+            }
+          }
+          return deleted;
+        });
     node.countEvicted(table, slot, evicted);
     compactIfDue((long) (evicted * sweep.meanBytes()), nowMs);
   }

@@ -320,6 +320,8 @@ final class BlockedClients {
         if (reply != null && tagged != null) {
           tagged.store(reply);
         }
+        // A move onto an expired document updates its index, which may fail like any read.
+        batch.savepoint();
         return new Look(reply, entry == null);
       } catch (RefusalException refused) {
         batch.drop();

@@ -90,7 +90,7 @@ final class DryRuns {
         Entry entry = keys.find(key);
         if (command == Command.DEL || command == Command.UNLINK) {
           keys.delete(key);
-        } else if (entry != null && entry.type() != Entry.STRING) {
+        } else if (entry != null && entry.isCollection()) {
           Elements elements = keys.elements(entry.head().id());
           for (byte[] name : ElementLookup.names(command, request, Integer.MAX_VALUE)) {
             tryOut(keys, () -> elements.get(name));

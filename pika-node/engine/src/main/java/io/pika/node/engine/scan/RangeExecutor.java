@@ -1,5 +1,6 @@
 package io.pika.node.engine.scan;
 
+import io.pika.node.engine.executor.SingleSlotRunner;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.replay.TaggedRun;
 import io.pika.node.engine.spi.NotLeaderException;
@@ -9,6 +10,7 @@ import io.pika.node.engine.task.Slot;
 import io.pika.node.engine.task.Tagged;
 import io.pika.node.log.LogException;
 import io.pika.node.store.Batch;
+import io.pika.node.store.InternalKeys;
 import io.pika.node.store.SlotStatistics;
 import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.KeyFilter;
@@ -25,6 +27,7 @@ import io.pika.proxy.routing.PartlyDone;
 import io.pika.proxy.routing.RouterOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -195,20 +198,12 @@ public final class RangeExecutor {
 
   private ScanPage deletePage(RangeTask task, int slot, byte @Nullable [] after, KeyFilter filter) {
     return executor.oneSlot().run(task.table(), slot, task.epoch(), (batch, keys) -> {
-      ScanPage page = keys.scan(after, filter, PAGE_KEYS);
-      CacheMissException missed = null;
-      for (byte[] key : page.keys()) {
-        try {
-          keys.delete(key);
-          keys.announce('g', "del", key);
-        } catch (CacheMissException miss) {
-          // Go on, so that the misses of all keys are fetched together.
-          missed = miss;
-        }
-      }
-      if (missed != null) {
-        throw missed;
-      }
+      ScanPage page = keys.scan(after, filter,
+          new InternalKeys(batch, task.table(), slot).deletesPerRecord(PAGE_KEYS));
+      CacheMissException.forEach(page.keys(), key -> {
+        keys.delete(key);
+        keys.announce('g', "del", key);
+      });
       return page;
     });
   }
@@ -303,7 +298,12 @@ public final class RangeExecutor {
     };
   }
 
-  private void requireWrites() {
+  /** Runs work under the lock of one of the task's slots, as {@link SingleSlotRunner#run} does. */
+  public <T> T inSlot(RangeTask task, int slot, BiFunction<Batch, KeySpace, T> work) {
+    return executor.oneSlot().run(task.table(), slot, task.epoch(), work::apply);
+  }
+
+  public void requireWrites() {
     Reply.Err noWrites = executor.whyNoWrites();
     if (noWrites != null) {
       throw new RefusalException(noWrites);
@@ -402,7 +402,7 @@ public final class RangeExecutor {
   }
 
   /** Slots without data are not looked into; but one may have gone to another node, or half of its keys to a new slot. */
-  private void answer(RangeTask task, Supplier<Reply> work) {
+  public void answer(RangeTask task, Supplier<Reply> work) {
     answerForSome(task, () -> {
       confirmInherited(task);
       Reply reply = work.get();

@@ -12,6 +12,10 @@ final class TypeCounts {
 
   boolean take(byte[] key, Entry entry) {
     int type = entry.shownType() - Entry.STRING;
+    if (type >= keys.length) {
+      // The report has the types of classic Pika only.
+      return true;
+    }
     keys[type]++;
     expiring[type] += entry.expires() ? 1 : 0;
     return true;

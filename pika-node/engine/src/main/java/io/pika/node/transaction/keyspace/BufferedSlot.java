@@ -112,11 +112,8 @@ final class BufferedSlot {
     });
   }
 
-  /** An empty slot stays read-only, and so needs no prepare. */
+  /** Even a slot without keys may have search indexes to drop. */
   void clear() {
-    if (written.isEmpty() && keys() == 0) {
-      return;
-    }
     NavigableMap<Bytes, State> writtenBefore = written;
     boolean clearedBefore = cleared;
     written = new TreeMap<>();

@@ -20,7 +20,7 @@ record CollectionRef(byte[] key, Part part) {
 
   /** The entry with each of its collection ids replaced. */
   static Entry mapIds(Entry entry, IdMapper ids) {
-    if (entry.type() == Entry.STRING) {
+    if (!entry.isCollection()) {
       return entry;
     }
     CollectionHead head = entry.head();
@@ -34,7 +34,7 @@ record CollectionRef(byte[] key, Part part) {
   }
 
   static List<Long> idsOf(Entry entry) {
-    if (entry.type() == Entry.STRING) {
+    if (!entry.isCollection()) {
       return List.of();
     }
     CollectionHead head = entry.head();

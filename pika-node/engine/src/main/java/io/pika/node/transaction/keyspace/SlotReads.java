@@ -3,8 +3,8 @@ package io.pika.node.transaction.keyspace;
 import io.pika.core.bytes.Bytes;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
-import io.pika.node.store.api.KeyRange.Order;
 import io.pika.node.store.api.KeyRange;
+import io.pika.node.store.api.KeyRange.Order;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.ScanPage;
 import io.pika.node.type.generic.AnyKey;
@@ -181,7 +181,7 @@ public final class SlotReads {
   }
 
   private static List<ElementPage.Query> prefetch(Entry entry) {
-    if (entry.shownType() == Entry.STRING) {
+    if (!entry.hasElements()) {
       return List.of();
     }
     KeyRange ends = AnyKey.ends(entry);

@@ -146,7 +146,7 @@ public final class TableKeySpace implements KeySpace, AutoCloseable {
     }
     if (scope.partitioner.slot(from) != scope.partitioner.slot(to)) {
       slotOf(to).lock();
-      put(to, entry.type() == Entry.STRING ? entry : AnyKey.copied(this, entry));
+      put(to, !entry.isCollection() ? entry : AnyKey.copied(this, entry));
       delete(from);
     } else if (!Arrays.equals(from, to)) {
       slotOf(from).rename(from, to, entry);

@@ -16,6 +16,7 @@ import io.pika.node.type.rank.OrderBounds;
 import io.pika.node.type.set.Sets;
 import io.pika.node.type.string.StringEncoding;
 import io.pika.node.type.zset.SortedSets;
+import io.pika.proxy.rdb.RdbType;
 import java.util.Arrays;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,8 @@ public final class AnyKey {
       case Entry.LIST -> "list";
       case Entry.SET -> "set";
       case Entry.ZSET -> "zset";
+      case Entry.JSON -> RdbType.Kind.JSON.typeName();
+      case Entry.BLOOM -> RdbType.Kind.BLOOM.typeName();
       case Entry.STREAM -> "stream";
       default -> throw new IllegalStateException("no type has code " + type);
     };
@@ -108,7 +111,7 @@ public final class AnyKey {
     if (entry == null || !target.admits(exists(keys, to))) {
       return false;
     }
-    keys.put(to, entry.type() == Entry.STRING ? entry : copied(keys, entry));
+    keys.put(to, !entry.isCollection() ? entry : copied(keys, entry));
     return true;
   }
 
@@ -173,7 +176,7 @@ public final class AnyKey {
   private static String encoding(KeySpace keys, byte[] key, Entry entry) {
     return switch (entry.type()) {
       case Entry.STRING -> StringEncoding.of(entry.value()).redisName();
-      case Entry.PAGED_STRING -> StringEncoding.RAW.redisName();
+      case Entry.PAGED_STRING, Entry.JSON, Entry.BLOOM -> StringEncoding.RAW.redisName();
       case Entry.HASH -> {
         String compact = entry.head().cleanup() == null ? "listpack" : "listpackex";
         yield Hashes.isCompact(keys, key) ? compact : "hashtable";

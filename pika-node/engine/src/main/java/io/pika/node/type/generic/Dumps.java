@@ -1,5 +1,8 @@
 package io.pika.node.type.generic;
 
+import io.pika.core.model.FeatureLevel;
+import io.pika.node.bloom.BloomDumps;
+import io.pika.node.json.JsonDocument;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
@@ -23,6 +26,7 @@ import io.pika.proxy.rdb.DamagedException;
 import io.pika.proxy.rdb.FieldTtls;
 import io.pika.proxy.rdb.Items;
 import io.pika.proxy.rdb.ListDump;
+import io.pika.proxy.rdb.ModuleValue;
 import io.pika.proxy.rdb.Payload;
 import io.pika.proxy.rdb.RdbReader;
 import io.pika.proxy.rdb.RdbType;
@@ -85,8 +89,8 @@ public final class Dumps {
       throw Refusals.DAMAGED_DUMP;
     }
     long bytesMax = UNPACKED * valueBytesMax.getAsLong();
+    RdbReader in = Payload.read(payload, bytesMax, bytesMax / UNPACKED);
     try {
-      RdbReader in = Payload.read(payload, bytesMax, bytesMax / UNPACKED);
       read(keys, key, in.takeType(), in);
       Set<UnsupportedPart> skipped = in.takeSkipped().keySet();
       if (!skipped.isEmpty()) {
@@ -94,7 +98,9 @@ public final class Dumps {
             + ", which are not supported");
       }
     } catch (DamagedException e) {
-      throw Refusals.BAD_DUMP;
+      throw in.unsupportedModule().map(
+          name -> new RefusalException("ERR Bad data format: the module type " + name + " is not supported"))
+          .orElse(Refusals.BAD_DUMP);
     } catch (TooLongException e) {
       throw new RefusalException("ERR the value would need more than " + bytesMax
           + " bytes of memory, or has a string of more than half that size (see proto-max-bulk-len)");
@@ -126,6 +132,8 @@ public final class Dumps {
         SortedSetDump.write(out, SortedSets.size(keys, key), members(keys, key, Direction.UP),
             members(keys, key, Direction.DOWN), bytesMax);
       case Entry.LIST -> ListDump.write(out, to -> eachItem(keys, key, to), bytesMax);
+      case Entry.JSON -> ModuleValue.json(JsonDocument.textOf(entry)).write(out);
+      case Entry.BLOOM -> BloomDumps.dump(keys, key).write(out);
       case Entry.STREAM -> StreamDumps.write(keys, key, out, bytesMax);
       default -> throw new IllegalStateException("no type has code " + entry.type());
     }
@@ -153,6 +161,10 @@ public final class Dumps {
   }
 
   private static void read(KeySpace keys, byte[] key, RdbType type, RdbReader in) {
+    if (type.kind().isModule() && keys.featureLevel() < FeatureLevel.SAFEGUARDS) {
+      throw new RefusalException("ERR the type " + type.kind().typeName()
+          + " needs feature level 3; upgrade all nodes and run 'pika upgrade finalize'");
+    }
     switch (type.kind()) {
       case STRING -> keys.put(key, Entry.string(StringDump.read(in), 0));
       case HASH -> HashDumps.read(keys, key, type, in);
@@ -163,6 +175,8 @@ public final class Dumps {
       }
       case ZSET -> readSortedSet(keys, key, type, in);
       case LIST -> readList(keys, key, type, in);
+      case JSON -> JsonDocument.put(keys, key, ModuleValue.read(type, in).item(0, byte[].class), 0);
+      case BLOOM -> BloomDumps.restore(keys, key, ModuleValue.read(type, in));
       case STREAM -> StreamDumps.read(keys, key, type, in);
     }
   }

@@ -18,12 +18,12 @@ public final class KeySize {
 
   public static long bytes(KeySpace keys, byte[] key, Entry entry) {
     long own = (long) key.length + entry.value().length;
-    if (entry.type() == Entry.STRING) {
+    if (!entry.isCollection()) {
       return own;
     }
     Elements elements = keys.elements(entry.head().id());
     double each = switch (entry.type()) {
-      case Entry.PAGED_STRING -> 1; // as if no page were missing
+      case Entry.PAGED_STRING, Entry.BLOOM -> 1; // as if no page were missing
       case Entry.LIST -> average(elements, ALL, ListNames.ELEMENTS_TO);
       case Entry.ZSET -> 2 * average(elements, SortedSet.MEMBERS_FROM, SortedSet.MEMBERS_TO); // once more by score
       case Entry.STREAM -> average(elements, StreamNames.ENTRIES, StreamNames.ENTRIES_END);

@@ -53,7 +53,7 @@ public final class Staging {
   /** Puts what was staged in the place of a key, whatever that was; false: it has not so many members as are said. */
   public static boolean place(KeySpace keys, byte[] staged, long size, byte[] key) {
     Entry entry = keys.find(staged);
-    if (entry == null || entry.shownType() == Entry.STRING || entry.head().size() != size) {
+    if (entry == null || !entry.hasElements() || entry.head().size() != size) {
       return false;
     }
     keys.rename(staged, key);

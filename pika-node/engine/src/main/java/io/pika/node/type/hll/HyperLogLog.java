@@ -1,5 +1,6 @@
 package io.pika.node.type.hll;
 
+import io.pika.node.hash.MurmurHash64;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

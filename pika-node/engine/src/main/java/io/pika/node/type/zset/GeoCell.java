@@ -1,5 +1,7 @@
 package io.pika.node.type.zset;
 
+import io.pika.node.geo.GeoPoint;
+
 /**
  * A cell of the grid that Redis lays over the earth: longitudes and latitudes are halved {@code step} times, and the bits
  * of the halves interleaved, those of the longitude first. A member's score is its cell of step 26.

@@ -1,5 +1,6 @@
 package io.pika.node.type.zset;
 
+import io.pika.node.geo.GeoPoint;
 import java.util.ArrayList;
 import java.util.List;
 

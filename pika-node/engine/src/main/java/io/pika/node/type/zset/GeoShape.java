@@ -1,5 +1,7 @@
 package io.pika.node.type.zset;
 
+import io.pika.node.geo.GeoPoint;
+
 /** What GEOSEARCH looks for around a place. Lengths are in the client's unit, of so many meters. */
 public sealed interface GeoShape {
   double metersPerUnit();

@@ -1,5 +1,6 @@
 package io.pika.node.type.zset;
 
+import io.pika.node.geo.GeoPoint;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.zset.MemberRange.ByScore;
 import io.pika.node.type.zset.MemberRange.ScoreBound;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.node.geo.GeoPoint;
 import io.pika.node.type.InMemoryKeySpace;
 import io.pika.node.type.Presence;
 import io.pika.node.type.zset.ScoreChange.Form;

@@ -2,7 +2,9 @@ package io.pika.node.notification.event;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.Group;
 import io.pika.proxy.protocol.Request;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +25,7 @@ final class EventNames {
   private static final char HASH = 'h';
   private static final char ZSET = 'z';
   private static final char STREAM = 't';
+  private static final char MODULE = 'd';
 
   /** An event without its key. @param type see {@link io.pika.node.store.api.KeyEvent} */
   record Name(char type, String text) {
@@ -71,6 +74,9 @@ final class EventNames {
     like(names, Command.GEORADIUS, Command.GEORADIUSBYMEMBER);
     names.put(Command.ZINCRBY, INCREMENT);
     own(names, STREAM, Command.XADD, Command.XDEL, Command.XTRIM, Command.XSETID);
+    own(names, MODULE, Arrays.stream(Command.values()).filter(each -> each.spec().group() == Group.JSONS)
+        .toArray(Command[]::new));
+    like(names, Command.JSON_DEL, Command.JSON_FORGET);
     return names;
   }
 

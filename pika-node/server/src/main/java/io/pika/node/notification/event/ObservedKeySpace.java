@@ -54,7 +54,7 @@ final class ObservedKeySpace extends WrappedKeySpace {
   }
 
   private void noteCollection(byte[] key, @Nullable Entry entry) {
-    if (entry != null && entry.type() != Entry.STRING) {
+    if (entry != null && entry.isCollection()) {
       collections.put(entry.head().id(), Bytes.of(key));
     }
   }

@@ -1,6 +1,5 @@
 package io.pika.node.server.auth;
 
-import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Table;
 import io.pika.node.acl.Denial;
 import io.pika.node.acl.SortRights;
@@ -90,6 +89,10 @@ public final class CommandChecks {
 
   /** The same for a parsed request. */
   public boolean surelyPermits(Session session, Request request) {
+    if (request.command() instanceof Command command && command.spec().group().isModule()
+        && served(command.spec()) != null) {
+      return false;
+    }
     User user = users.of(session);
     return user == null || (user.surelyPermits(request) && SortRights.refusal(user, request) == null);
   }
@@ -228,9 +231,9 @@ public final class CommandChecks {
   }
 
   private Reply.@Nullable Err served(CommandSpec row) {
-    if (row.has(Flag.LEVEL_2) && access.featureLevel() < FeatureLevel.SERVERLESS) {
-      return Reply.error("ERR '" + row.redisName()
-          + "' needs feature level 2; upgrade all nodes and run 'pika upgrade finalize'");
+    Reply.Err tooEarly = row.refusalAt(access.featureLevel());
+    if (tooEarly != null) {
+      return tooEarly;
     }
     return row.support() == Support.REFUSED
         ? Reply.error("ERR '" + row.redisName() + "' is not served: " + row.note())

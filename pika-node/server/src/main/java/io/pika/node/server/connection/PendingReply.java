@@ -28,6 +28,7 @@ public final class PendingReply implements ReplySink {
   private long prepaidUnits;
   /** For a fast-path batch, which is already billed: the cost of its last command. */
   private long lastUnitsOfBatch;
+  private long rowsRead;
   private volatile @Nullable Reply reply;
   /** Null if running the request again is enough. */
   private @Nullable Runnable afterSwitch;
@@ -137,7 +138,13 @@ public final class PendingReply implements ReplySink {
 
   void bill(ConnectionMeter meter, long replyBytes) {
     meter.settle(prepaidUnits,
-        RequestUnits.of(requireNonNull(request.command()), request.rawLength() + replyBytes));
+        RequestUnits.of(requireNonNull(request.command()), request.rawLength() + replyBytes)
+            + RequestUnits.ofIndexRows(rowsRead));
+  }
+
+  /** The index rows that a search has read. Call it before {@link #complete}, on that thread. */
+  public void addRowsRead(long rows) {
+    rowsRead += rows;
   }
 
   void waive(ConnectionMeter meter) {

@@ -117,7 +117,9 @@ public final class AclCommands {
       case ACL_DRYRUN -> UserReplies.dryRun(find(table, request.text(2)), request);
       case ACL_CAT -> {
         refuseMoreThan(3, request);
-        yield request.size() == 2 ? UserReplies.categories() : UserReplies.commandsOf(request.arg(2));
+        yield request.size() == 2
+            ? UserReplies.categories(access.featureLevel())
+            : UserReplies.commandsOf(request.arg(2));
       }
       case ACL_GENPASS -> generated(request);
       case ACL_LOG -> log(session.scope(), request);

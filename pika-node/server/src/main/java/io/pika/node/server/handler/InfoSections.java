@@ -72,7 +72,8 @@ public final class InfoSections {
         .section("Replication",
             (table, lines) -> lines.put("role", "master").put("connected_slaves", 0)
                 .put("master_replid", runId).put("master_repl_offset", 0))
-        .section("CPU", this::cpu).section("Cluster", this::cluster)
+        .section("CPU", this::cpu).section("Modules", new BuiltInModules(parts.topology())::info)
+        .section("Cluster", this::cluster)
         .detail("Commandstats", this::commandStats).section("Errorstats", this::errorStats);
   }
 

@@ -10,6 +10,7 @@ import io.pika.node.engine.scan.RangeExecutor;
 import io.pika.node.engine.scan.ScanQuery;
 import io.pika.node.engine.task.RangeTask;
 import io.pika.node.gateway.KeyCountProbe;
+import io.pika.node.search.leader.SearchLeader;
 import io.pika.node.store.api.KeyFilter;
 import io.pika.node.store.api.KeyRange.Order;
 import io.pika.proxy.protocol.Args;
@@ -34,6 +35,7 @@ public final class RangeCommands implements RangeRunner {
   private static final Reply.Err FAILED = Reply.error("ERR internal error");
 
   private final RangeExecutor executor;
+  private final SearchLeader search;
   private final Workers pool;
   private final Workers longPool;
   private final RandomGenerator random;
@@ -45,7 +47,8 @@ public final class RangeCommands implements RangeRunner {
    * @param random called from several threads
    */
   public RangeCommands(RangeExecutor executor, Workers pool, Workers longPool, RandomGenerator random,
-      IntFunction<Partitioner> partitioners) {
+      IntFunction<Partitioner> partitioners, SearchLeader search) {
+    this.search = search;
     this.partitioners = partitioners;
     this.executor = executor;
     this.pool = pool;
@@ -87,6 +90,7 @@ public final class RangeCommands implements RangeRunner {
         case PKPATTERNMATCHDEL ->
           executor.delete(task, narrowed(task, request, ScanOptions.matchingOfType(args)));
         case WAIT -> executor.whenFollowed(task, (int) args.takeLong(), args.takeLong());
+        case PKSEARCH -> search.run(task, request);
         case WAITAOF -> executor.syncLog(task);
         case SLOTSINFO -> executor.countBySlot(task, (int) args.takeLong(), (int) args.takeLong());
         case null, default -> throw new IllegalStateException(request + " does not run over a table");

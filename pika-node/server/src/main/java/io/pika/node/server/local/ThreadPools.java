@@ -21,6 +21,8 @@ public final class ThreadPools implements AutoCloseable {
   public final Workers ranges = new Workers("tables", 4, WAITING);
   /** Commands over several slots: they wait for one answer after the other. */
   public final ThreadPoolExecutor crossing = pool("several-slots", 32);
+  /** Search commands of clients: they wait for the leaders, and merge the results. */
+  public final Workers searches = new Workers("searches", 8, WAITING);
   /** Counting over whole tables, which nobody waits for. */
   public final Workers counts = new Workers("counts", 2, WAITING);
   /** Libraries of functions: they are read, and the manager is asked. */
@@ -33,7 +35,7 @@ public final class ThreadPools implements AutoCloseable {
 
   /** See {@link Workers#shareBy}. */
   public void shareBy(IntUnaryOperator shares) {
-    List.of(users, ranges, counts, functions).forEach(workers -> workers.shareBy(shares));
+    List.of(users, ranges, searches, counts, functions).forEach(workers -> workers.shareBy(shares));
   }
 
   private static ThreadPoolExecutor pool(String name, int threads) {
@@ -48,6 +50,7 @@ public final class ThreadPools implements AutoCloseable {
     passwords.shutdownNow();
     users.close();
     ranges.close();
+    searches.close();
     counts.close();
     functions.close();
     late.shutdownNow();

@@ -20,6 +20,10 @@ public record Entry(byte type, long expireAtMs, byte[] value) {
   public static final byte STREAM = 6;
   /** A string to clients, a collection to the store; the size in its head is in bytes. */
   public static final byte PAGED_STRING = 7;
+  /** From feature level 3. Like a string, a document lies in its entry. */
+  public static final byte JSON = 8;
+  /** From feature level 3. The size in its head is in bytes. */
+  public static final byte BLOOM = 9;
 
   public Entry {
     if (expireAtMs < 0) {
@@ -36,9 +40,24 @@ public record Entry(byte type, long expireAtMs, byte[] value) {
     return new Entry(type, expireAtMs, head.encode());
   }
 
-  /** What a key of another type than STRING holds in its entry. */
+  /** Whether the value is a {@link #head}. */
+  public boolean isCollection() {
+    return type != STRING && type != JSON;
+  }
+
+  /** Whether the size in its head counts bytes instead of elements. */
+  public static boolean isPaged(byte type) {
+    return type == PAGED_STRING || type == BLOOM;
+  }
+
+  /** Whether it is a collection to clients too. */
+  public boolean hasElements() {
+    return isCollection() && !isPaged(type);
+  }
+
+  /** What a collection holds in its entry. */
   public CollectionHead head() {
-    if (type == STRING) {
+    if (!isCollection()) {
       throw new IllegalStateException("a string is no collection");
     }
     return CollectionHead.decode(value);

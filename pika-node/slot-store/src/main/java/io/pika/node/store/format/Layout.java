@@ -214,7 +214,7 @@ public final class Layout {
 
   /** Whether an encoded entry's value is in elements, under the number that {@link #collectionOf} reads. */
   public static boolean isCollection(byte[] entryBytes) {
-    return entryBytes[0] != Entry.STRING;
+    return entryBytes[0] != Entry.STRING && entryBytes[0] != Entry.JSON;
   }
 
   public static long collectionOf(byte[] entryBytes) {

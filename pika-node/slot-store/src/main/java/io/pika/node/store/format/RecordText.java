@@ -8,6 +8,7 @@ import io.pika.node.log.LogRecord.Effect;
 import io.pika.node.log.LogRecord.Put;
 import io.pika.node.store.api.Entry;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -48,7 +49,13 @@ public final class RecordText {
   }
 
   private void add(Effect effect, StringBuilder text) {
+    if ((effect instanceof Put put && isIndexRow(put.key()))
+        || (effect instanceof Delete delete && isIndexRow(delete.key()))) {
+      return;
+    }
     switch (effect) {
+      case Put(byte[] key, byte[] value) when key[0] == Layout.META && value[0] == Entry.JSON ->
+        addJson(quoted(Layout.userKey(key)), Layout.entry(value), text);
       case Put(byte[] key, byte[] value) when key[0] == Layout.META && !Layout.isCollection(value) -> {
         Entry entry = Layout.entry(value);
         text.append("SET ").append(quoted(Layout.userKey(key))).append(' ').append(quoted(entry.value()));
@@ -82,6 +89,18 @@ public final class RecordText {
     }
   }
 
+  private static boolean isIndexRow(byte[] key) {
+    return key[0] == Layout.ELEMENT && CollectionIds.recordIndex(Layout.collectionOfElement(key)) == 0;
+  }
+
+  private static void addJson(String key, Entry entry, StringBuilder text) {
+    text.append("JSON.SET ").append(key).append(" $ ")
+        .append(quoted(Arrays.copyOfRange(entry.value(), 1, entry.value().length))).append('\n');
+    if (entry.expires()) {
+      text.append("PEXPIREAT ").append(key).append(' ').append(entry.expireAtMs()).append('\n');
+    }
+  }
+
   private String collection(byte[] elementKey) {
     long number = Layout.collectionOfElement(elementKey);
     return collections.getOrDefault(number, "collection " + number);
@@ -95,6 +114,7 @@ public final class RecordText {
       case Entry.SET -> "SET";
       case Entry.ZSET -> "ZSET";
       case Entry.STREAM -> "STREAM";
+      case Entry.BLOOM -> "pages of BLOOM";
       default -> "collection";
     };
   }

@@ -76,12 +76,12 @@ public final class HeavyKeys {
   }
 
   private static long weight(byte type, long size) {
-    return type == Entry.PAGED_STRING ? size : size * ELEMENT_BYTES;
+    return Entry.isPaged(type) ? size : size * ELEMENT_BYTES;
   }
 
   /** A key as it is now. False: it is not heavy. */
   public boolean found(int table, int slot, byte[] key, Entry entry) {
-    long weight = entry.type() == Entry.STRING
+    long weight = !entry.isCollection()
         ? entry.value().length
         : weight(entry.type(), entry.head().size());
     if (weight < LEAST_BYTES) {

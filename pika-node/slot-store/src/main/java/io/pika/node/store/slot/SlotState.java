@@ -94,6 +94,8 @@ public final class SlotState {
   private @Nullable KeyListener listener;
   /** The epoch at which the leader has read the prepared transaction; 0: it must read it again. */
   private long lockEpoch;
+  /** The epoch at which the leader has found no search index here, or {@link #NEVER}. */
+  private long unindexedEpoch = NEVER;
   /** Null until a command misses. Members are removed without the lock. */
   private @Nullable Set<FetchedRows> fetchedRows;
   /** Null unless a replica read waits for the next record. */
@@ -231,6 +233,7 @@ public final class SlotState {
     advance(recordEpoch, checksum);
     keys = keyCount;
     lockEpoch = 0;
+    unindexedEpoch = NEVER;
     if (recordWaiters != null) {
       recordWaiters.forEach(Runnable::run);
       recordWaiters = null;
@@ -273,6 +276,14 @@ public final class SlotState {
 
   public void lockEpoch(long loadedAt) {
     lockEpoch = loadedAt;
+  }
+
+  public boolean mayBeIndexed(long atEpoch) {
+    return unindexedEpoch != atEpoch;
+  }
+
+  public void unindexedAt(long atEpoch) {
+    unindexedEpoch = atEpoch;
   }
 
   public void keyAdded() {

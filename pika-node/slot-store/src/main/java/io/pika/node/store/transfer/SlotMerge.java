@@ -84,7 +84,7 @@ public final class SlotMerge {
       KeySpace from = batch.slot(table, source);
       forEach(from, span,
           (key, entry) -> to.put(key,
-              entry.type() == Entry.STRING ? entry : copyCollection(entry, from, to)));
+              !entry.isCollection() ? entry : copyCollection(entry, from, to)));
     });
   }
 

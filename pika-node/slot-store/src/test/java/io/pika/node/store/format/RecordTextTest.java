@@ -42,7 +42,7 @@ class RecordTextTest {
 
   @Test
   void aPackedCollectionIsListedWhole() {
-    Put head = meta("user", Entry.collection(Entry.HASH, new CollectionHead(99, 1, new byte[0]), 0));
+    Put head = meta("user", Entry.collection(Entry.HASH, new CollectionHead(1048576, 1, new byte[0]), 0));
     byte[] packed = Objects
         .requireNonNull(PackedRows.EMPTY.with(bytes("city"), bytes("Rome")).pack(head.value()));
     assertThat(of(new Put(head.key(), packed)).lines()).containsExactly(
@@ -52,10 +52,11 @@ class RecordTextTest {
 
   @Test
   void elementsAreRemarksWithTheKeyThatTheyBelongTo() {
-    Put element = new Put(Layout.element(99, bytes("city")), bytes("Rome"));
-    assertThat(of(element)).isEqualTo("# collection 99: element \"city\" is now \"Rome\"\n");
+    Put element = new Put(Layout.element(1048576, bytes("city")), bytes("Rome"));
+    assertThat(of(element)).isEqualTo("# collection 1048576: element \"city\" is now \"Rome\"\n");
     assertThat(
-        of(element, meta("user", Entry.collection(Entry.HASH, new CollectionHead(99, 1, new byte[0]), 0))))
+        of(element,
+            meta("user", Entry.collection(Entry.HASH, new CollectionHead(1048576, 1, new byte[0]), 0))))
         .isEqualTo("# HASH \"user\": element \"city\" is now \"Rome\"\n");
     assertThat(of(new Delete(element.key()))).isEqualTo("# HASH \"user\": element \"city\" was deleted\n");
   }

@@ -1,10 +1,10 @@
-package io.pika.node.type.zset;
+package io.pika.node.geo;
 
 /** A place on the earth, in degrees. */
 public record GeoPoint(double longitude, double latitude) {
-  static final double LONGITUDE_MAX = 180;
+  public static final double LONGITUDE_MAX = 180;
   /** That of the Mercator projection, EPSG:3857. */
-  static final double LATITUDE_MAX = 85.05112878;
+  public static final double LATITUDE_MAX = 85.05112878;
 
   private static final double EARTH_RADIUS_METERS = 6372797.560856;
   private static final double RADIANS = Math.PI / 180;
@@ -27,12 +27,12 @@ public record GeoPoint(double longitude, double latitude) {
   }
 
   /** Degrees of latitude that are so many meters. */
-  static double latitudes(double meters) {
+  public static double latitudes(double meters) {
     return meters / EARTH_RADIUS_METERS / RADIANS;
   }
 
   /** Degrees of longitude that are so many meters, at a latitude. */
-  static double longitudes(double meters, double latitude) {
+  public static double longitudes(double meters, double latitude) {
     return meters / EARTH_RADIUS_METERS / StrictMath.cos(latitude * RADIANS) / RADIANS;
   }
 }

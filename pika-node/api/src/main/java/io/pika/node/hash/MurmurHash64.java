@@ -1,11 +1,11 @@
-package io.pika.node.type.hll;
+package io.pika.node.hash;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /** MurmurHash2 by Austin Appleby, 64 bits, variant A, the bytes read as little endian numbers. */
-final class MurmurHash64 {
+public final class MurmurHash64 {
   private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class,
       ByteOrder.LITTLE_ENDIAN);
   private static final long FACTOR = 0xc6a4a7935bd1e995L;
@@ -13,7 +13,7 @@ final class MurmurHash64 {
 
   private MurmurHash64() {}
 
-  static long of(byte[] bytes, long seed) {
+  public static long of(byte[] bytes, long seed) {
     long hash = seed ^ bytes.length * FACTOR;
     int at = 0;
     for (; at + Long.BYTES <= bytes.length; at += Long.BYTES) {

@@ -1,0 +1,3 @@
+/** Points on the earth, for the geo commands and for search. */
+@org.jspecify.annotations.NullMarked
+package io.pika.node.geo;

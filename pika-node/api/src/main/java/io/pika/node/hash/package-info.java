@@ -1,0 +1,3 @@
+/** Hash functions that stored formats depend on. */
+@org.jspecify.annotations.NullMarked
+package io.pika.node.hash;

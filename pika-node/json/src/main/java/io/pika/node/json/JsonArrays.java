@@ -1,0 +1,109 @@
+package io.pika.node.json;
+
+import io.pika.node.json.path.JsonPath;
+import io.pika.node.json.path.PathBudget;
+import io.pika.node.json.text.JsonLimits;
+import io.pika.node.json.text.JsonWriter;
+import io.pika.node.store.api.KeySpace;
+import io.pika.proxy.protocol.Args;
+import io.pika.proxy.protocol.RefusalException;
+import io.pika.proxy.protocol.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+
+/** The JSON commands that search and change arrays. */
+final class JsonArrays {
+  private JsonArrays() {}
+
+  static Reply append(Args args, KeySpace keys) {
+    JsonDocument document = JsonDocument.require(keys, args.takeBytes());
+    JsonPath path = PathReplies.takePath(args);
+    List<JsonNode> values = takeValues(args, keys, document.budget());
+    return update(document, path, values.size(), array -> Reply.of(array.addAll(values).size()));
+  }
+
+  static Reply insert(Args args, KeySpace keys) {
+    JsonDocument document = JsonDocument.require(keys, args.takeBytes());
+    JsonPath path = PathReplies.takePath(args);
+    long index = args.takeLong();
+    List<JsonNode> values = takeValues(args, keys, document.budget());
+    return update(document, path, values.size(), array -> {
+      long at = position(index, array);
+      if (at < 0 || at > array.size()) {
+        throw new RefusalException("ERR index out of bounds");
+      }
+      List<JsonNode> all = new ArrayList<>(array.values());
+      all.addAll((int) at, values);
+      return Reply.of(array.removeAll().addAll(all).size());
+    });
+  }
+
+  private static List<JsonNode> takeValues(Args args, KeySpace keys, PathBudget budget) {
+    JsonLimits.checkBytes(args.request().rawLength());
+    List<JsonNode> values = new ArrayList<>();
+    long count = 0;
+    while (args.hasNext()) {
+      values.add(JsonDocument.parse(keys, args.takeBytes()));
+      count += budget.spendOn(values.getLast());
+      JsonLimits.checkValues(count);
+    }
+    return values;
+  }
+
+  static Reply pop(Args args, KeySpace keys) {
+    JsonDocument document = JsonDocument.require(keys, args.takeBytes());
+    JsonPath path = PathReplies.takePath(args);
+    long index = args.hasNext() ? args.takeLong() : -1;
+    args.expectEnd();
+    return update(document, path, 0, array -> array.isEmpty()
+        ? Reply.NIL
+        : Reply.bulk(JsonWriter.text(array.remove(Math.clamp(position(index, array), 0, array.size() - 1)))));
+  }
+
+  static Reply trim(Args args, KeySpace keys) {
+    JsonDocument document = JsonDocument.require(keys, args.takeBytes());
+    JsonPath path = PathReplies.takePath(args);
+    long start = args.takeLong();
+    long stop = args.takeLong();
+    return update(document, path, 0, array -> {
+      List<JsonNode> kept = array.valueStream().limit(Math.clamp(position(stop, array), 0, array.size()) + 1L)
+          .skip(Math.max(0, position(start, array))).toList();
+      return Reply.of(array.removeAll().addAll(kept).size());
+    });
+  }
+
+  static Reply indexOf(Args args, KeySpace keys) {
+    JsonDocument document = JsonDocument.require(keys, args.takeBytes());
+    JsonPath path = PathReplies.takePath(args);
+    JsonNode wanted = JsonDocument.parse(keys, args.takeBytes());
+    long start = args.hasNext() ? args.takeLong() : 0;
+    long stop = args.hasNext() ? args.takeLong() : 0;
+    args.expectEnd();
+    return PathReplies.read(document, path, "array", match -> {
+      if (!(match.value() instanceof ArrayNode array)) {
+        return null;
+      }
+      document.budget().spendOn(array);
+      int from = Math.clamp(position(start, array), 0, Math.max(0, array.size() - 1));
+      int to = stop == 0 ? array.size() : Math.clamp(position(stop, array), 0, array.size());
+      return Reply
+          .of(IntStream.range(from, to).filter(i -> array.get(i).equals(wanted)).findFirst().orElse(-1));
+    });
+  }
+
+  private static long position(long index, ArrayNode array) {
+    return index < 0 ? array.size() + index : index;
+  }
+
+  private static Reply update(JsonDocument document, JsonPath path, int added,
+      Function<ArrayNode, Reply> change) {
+    return PathReplies.update(document, path, "an array", match -> {
+      document.budget().spend(8L * added + match.value().size());
+      return match.value() instanceof ArrayNode array ? change.apply(array) : null;
+    });
+  }
+}

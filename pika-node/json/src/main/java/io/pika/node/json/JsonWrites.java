@@ -1,0 +1,171 @@
+package io.pika.node.json;
+
+import io.pika.node.json.path.JsonPath;
+import io.pika.node.json.path.Match;
+import io.pika.node.json.path.PathBudget;
+import io.pika.node.store.api.KeySpace;
+import io.pika.proxy.protocol.Args;
+import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.RefusalException;
+import io.pika.proxy.protocol.Reply;
+import java.util.List;
+import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The JSON commands that set, merge and delete values. */
+final class JsonWrites {
+  private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+  /** A merged member stays in memory. */
+  private static final int STEPS_PER_MEMBER = 32;
+
+  private enum Condition {
+    NONE, NX, XX
+  }
+
+  private JsonWrites() {}
+
+  static Reply set(Args args, KeySpace keys) {
+    byte[] key = args.takeBytes();
+    JsonPath path = PathReplies.takePath(args);
+    byte[] text = args.takeBytes();
+    Condition condition = args.takeIf("NX")
+        ? Condition.NX
+        : args.takeIf("XX") ? Condition.XX : Condition.NONE;
+    if (args.takeIf("FPHA")) {
+      throw new RefusalException("ERR FPHA is not supported");
+    }
+    args.expectEnd();
+    return setOne(keys, key, path, text, condition) ? Reply.OK : Reply.NIL;
+  }
+
+  private static boolean setOne(KeySpace keys, byte[] key, JsonPath path, byte[] text, Condition condition) {
+    JsonDocument document = JsonDocument.open(keys, key);
+    if (path.isRoot() && condition != (document == null ? Condition.XX : Condition.NX)) {
+      JsonDocument.put(keys, key, text, document == null ? 0 : document.expireAtMs());
+      return true;
+    }
+    JsonNode value = JsonDocument.parse(keys, text);
+    if (document == null && condition != Condition.XX) {
+      throw new RefusalException("ERR new objects must be created at the root");
+    }
+    return document != null && change(document, path, condition, match -> document.replace(match, value));
+  }
+
+  private static boolean change(JsonDocument document, JsonPath path, Condition condition,
+      Consumer<Match> action) {
+    List<Match> matches = document.find(path);
+    if (condition == (matches.isEmpty() ? Condition.XX : Condition.NX)) {
+      return false;
+    }
+    List<Match> targets = matches.isEmpty() ? path.vacancies(document.root(), document.budget()) : matches;
+    targets.forEach(action);
+    document.save();
+    return !targets.isEmpty();
+  }
+
+  static Reply setMany(Args args, KeySpace keys) {
+    if (args.remaining() % 3 != 0) {
+      throw new RefusalException(Reply.wrongArity(Command.JSON_MSET.redisName()));
+    }
+    while (args.hasNext()) {
+      byte[] key = args.takeBytes();
+      JsonPath path = PathReplies.takePath(args);
+      if (!setOne(keys, key, path, args.takeBytes(), Condition.NONE)) {
+        throw PathReplies.missing(path);
+      }
+    }
+    return Reply.OK;
+  }
+
+  static Reply merge(Args args, KeySpace keys) {
+    byte[] key = args.takeBytes();
+    JsonPath path = PathReplies.takePath(args);
+    byte[] text = args.takeBytes();
+    JsonDocument document = JsonDocument.open(keys, key);
+    if (document == null) {
+      return setOne(keys, key, path, text, Condition.NONE) ? Reply.OK : Reply.NIL;
+    }
+    JsonNode patch = JsonDocument.parse(keys, text);
+    boolean found = change(document, path, Condition.NONE, match -> {
+      Match parent = match.parent();
+      if (patch.isNull() && parent != null && parent.value() instanceof ObjectNode object) {
+        object.remove(match.name());
+      } else {
+        document.replace(match, merged(match.value(), patch, document.budget()));
+      }
+    });
+    return found ? Reply.OK : Reply.NIL;
+  }
+
+  /** RFC 7396. */
+  private static JsonNode merged(JsonNode target, JsonNode patch, PathBudget budget) {
+    if (!patch.isObject()) {
+      return patch;
+    }
+    ObjectNode result = target instanceof ObjectNode object ? object : NODES.objectNode();
+    patch.forEachEntry((name, value) -> {
+      budget.spend(STEPS_PER_MEMBER);
+      if (value.isNull()) {
+        result.remove(name);
+      } else {
+        result.set(name, merged(result.path(name), value, budget));
+      }
+    });
+    return result;
+  }
+
+  static Reply delete(Args args, KeySpace keys) {
+    byte[] key = args.takeBytes();
+    JsonDocument document = JsonDocument.open(keys, key);
+    JsonPath path = PathReplies.takeLastPath(args);
+    if (document == null || path.isRoot()) {
+      return document != null && keys.delete(key) ? Reply.ONE : Reply.ZERO;
+    }
+    // Marking first keeps the positions of later matches valid, and hides the matches inside deleted values.
+    document.find(path).forEach(match -> document.replace(match, NODES.missingNode()));
+    int deleted = sweep(document.root());
+    document.save();
+    return Reply.of(deleted);
+  }
+
+  private static int sweep(JsonNode node) {
+    int before = node.size();
+    if (node instanceof ObjectNode object) {
+      object.removeIf(JsonNode::isMissingNode);
+    } else if (node instanceof ArrayNode array) {
+      array.removeIf(JsonNode::isMissingNode);
+    }
+    int removed = before - node.size();
+    for (JsonNode child : node) {
+      removed += sweep(child);
+    }
+    return removed;
+  }
+
+  static Reply clear(Args args, KeySpace keys) {
+    JsonDocument document = JsonDocument.require(keys, args.takeBytes());
+    int cleared = 0;
+    for (Match match : document.find(PathReplies.takeLastPath(args))) {
+      JsonNode value = match.value();
+      if (isInsideCleared(match) || (value.isNumber() ? value.doubleValue() == 0 : value.isEmpty())) {
+        continue;
+      }
+      switch (value) {
+        case ObjectNode object -> object.removeAll();
+        case ArrayNode array -> array.removeAll();
+        default -> document.replace(match, NODES.numberNode(0L));
+      }
+      cleared++;
+    }
+    document.save();
+    return Reply.of(cleared);
+  }
+
+  private static boolean isInsideCleared(Match match) {
+    Match parent = match.parent();
+    return parent != null && (parent.value().isEmpty() || isInsideCleared(parent));
+  }
+}

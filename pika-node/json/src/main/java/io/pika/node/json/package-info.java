@@ -1,0 +1,3 @@
+/** The JSON data type and its commands. */
+@org.jspecify.annotations.NullMarked
+package io.pika.node.json;

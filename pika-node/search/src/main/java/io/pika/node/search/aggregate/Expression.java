@@ -1,0 +1,33 @@
+package io.pika.node.search.aggregate;
+
+import io.pika.core.bytes.Bytes;
+import io.pika.node.search.query.Values;
+import io.pika.proxy.protocol.RefusalException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** An expression of APPLY or FILTER. */
+interface Expression {
+  @Nullable
+  Object of(ResultRow row);
+
+  default double number(ResultRow row) {
+    Object value = of(row);
+    double number = Values.number(value);
+    if (Double.isNaN(number) && !(value instanceof Double)) {
+      throw new RefusalException("ERR Could not convert a value to a number");
+    }
+    return number;
+  }
+
+  default String text(ResultRow row) {
+    if (!(of(row) instanceof Bytes text)) {
+      throw new RefusalException("ERR Invalid type for an argument: expected a string");
+    }
+    return text.utf8();
+  }
+
+  static Expression test(Predicate<ResultRow> condition) {
+    return row -> condition.test(row) ? 1.0 : 0.0;
+  }
+}

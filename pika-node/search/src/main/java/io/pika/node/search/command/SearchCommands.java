@@ -1,0 +1,181 @@
+package io.pika.node.search.command;
+
+import io.pika.core.bytes.Bytes;
+import io.pika.node.search.index.IndexState;
+import io.pika.node.search.leader.SearchStep;
+import io.pika.node.search.query.Hit;
+import io.pika.node.search.query.ParsedSearch;
+import io.pika.node.search.query.Retrieval;
+import io.pika.node.search.query.Scoring;
+import io.pika.node.search.query.SearchBudget;
+import io.pika.node.search.query.VectorQuery;
+import io.pika.node.search.schema.Catalog;
+import io.pika.node.search.schema.RowReader;
+import io.pika.node.search.schema.RowWriter;
+import io.pika.node.search.schema.Schema;
+import io.pika.node.search.schema.Syntax;
+import io.pika.proxy.protocol.Args;
+import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.KeyAccess;
+import io.pika.proxy.protocol.RefusalException;
+import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.Request;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator;
+
+/** Runs the FT commands of clients. Blocks; thread-safe. */
+public final class SearchCommands {
+  private static final int MAX_REQUEST_BYTES = 1 << 20;
+  /** Clients compare these two with Redis's texts, which have no error code. */
+  private static final String UNKNOWN_INDEX = "Unknown index name";
+  private static final String INDEX_EXISTS = "Index already exists";
+
+  private final Catalogs catalogs;
+
+  /**
+   * The circumstances of one command.
+   *
+   * @param permits whether the user has an access to all keys with a prefix
+   * @param rowsRead is told of the index rows that the leaders have read
+   */
+  public record Caller(TableLeaders leaders, BiPredicate<Bytes, KeyAccess> permits, LongConsumer rowsRead) {
+    private Schema checked(Schema schema, KeyAccess access) {
+      if (!schema.prefixes().stream().allMatch(prefix -> permits.test(prefix, access))) {
+        throw new RefusalException("NOPERM this user has no permissions to access all keys of the index");
+      }
+      return schema;
+    }
+
+    private Catalog.Index index(Catalog catalog, String name, String ifAbsent) {
+      Catalog.Index index = catalog.find(name).orElseThrow(() -> new RefusalException(ifAbsent));
+      checked(index.schema(), KeyAccess.RO_ACCESS);
+      return index;
+    }
+  }
+
+  public SearchCommands(InstantSource clock, RandomGenerator random) {
+    this.catalogs = new Catalogs(clock, random);
+  }
+
+  public Reply run(Request request, Caller caller) {
+    Syntax.checkLimit(request.rawLength(), MAX_REQUEST_BYTES, "bytes in a search command");
+    return switch (request.command()) {
+      case FT_SEARCH, FT_AGGREGATE ->
+        catalogs.read(caller.leaders, catalog -> search(catalog, request, caller));
+      case FT_INFO -> catalogs.read(caller.leaders, catalog -> describe(catalog, request, caller));
+      case FT__LIST -> Reply.set(
+          catalogs.fetch(caller.leaders).indexes().stream().map(index -> Reply.bulk(index.name())).toList());
+      case FT_DROPINDEX -> drop(new Args(request, 1), caller);
+      case null, default -> {
+        catalogs.change(caller.leaders, catalog -> changed(catalog, request, caller));
+        yield Reply.OK;
+      }
+    };
+  }
+
+  private static RowWriter naming(Catalog catalog, Catalog.Index index) {
+    return new RowWriter().number(catalog.version()).number(index.id());
+  }
+
+  private static Reply search(Catalog catalog, Request request, Caller caller) {
+    String name = new Args(request, 1).takeText();
+    Catalog.Index index = caller.index(catalog, name, "ERR " + name + ": no such index");
+    ParsedSearch search = SearchStep.parse(request, index.schema());
+    Retrieval retrieval = search.retrieval();
+    SearchBudget budget = retrieval.options().newBudget();
+    List<byte[]> command = List.of(request.args());
+    Scoring scoring = Scoring.NONE;
+    if (retrieval.needsScoring()) {
+      for (RowReader in : caller.leaders
+          .ask(SearchStep.STATISTICS.request(naming(catalog, index), command))) {
+        caller.rowsRead.accept(in.number());
+        scoring = scoring.plus(Scoring.read(in));
+      }
+    }
+    long total = 0;
+    List<Hit> hits = new ArrayList<>();
+    for (RowReader in : caller.leaders
+        .ask(SearchStep.RETRIEVE.request(scoring.write(naming(catalog, index)), command))) {
+      caller.rowsRead.accept(in.number());
+      total += in.number();
+      for (Hit hit : in.list(Hit::read)) {
+        budget.hold(hit.bytes() + hit.fieldBytes());
+        hits.add(hit);
+      }
+    }
+    VectorQuery knn = retrieval.query().knn();
+    if (knn != null) {
+      hits = hits.stream().sorted(Hit.NEAREST_FIRST).limit((long) knn.bound()).toList();
+      total = hits.size();
+    }
+    return search.reply(total, hits.stream().sorted(retrieval.order()).toList(), budget);
+  }
+
+  private static Reply describe(Catalog catalog, Request request, Caller caller) {
+    Catalog.Index index = caller.index(catalog, new Args(request, 1).takeText(), UNKNOWN_INDEX);
+    IndexState state = IndexState.EMPTY;
+    long pending = 0;
+    for (RowReader in : caller.leaders.ask(SearchStep.DESCRIBE.request(naming(catalog, index), List.of()))) {
+      state = state.plus(IndexState.read(in));
+      pending += in.number();
+    }
+    return IndexReport.of(index, state, pending);
+  }
+
+  private Reply drop(Args args, Caller caller) {
+    String name = args.takeText();
+    boolean hasDocuments = args.takeIf("DD");
+    // Older versions of redis-py send an empty argument.
+    args.takeIf("");
+    args.expectEnd();
+    while (hasDocuments) {
+      hasDocuments = catalogs.read(caller.leaders, catalog -> {
+        Catalog.Index index = caller.index(catalog, name, UNKNOWN_INDEX);
+        caller.checked(index.schema(), KeyAccess.RM_DELETE);
+        return caller.leaders.ask(SearchStep.PURGE.request(naming(catalog, index), List.of())).stream()
+            .anyMatch(in -> in.number() > 0);
+      });
+    }
+    catalogs.change(caller.leaders, catalog -> catalog.without(caller.index(catalog, name, UNKNOWN_INDEX)));
+    return Reply.OK;
+  }
+
+  private Catalog changed(Catalog catalog, Request request, Caller caller) {
+    Args args = new Args(request, 1);
+    String name = args.takeText();
+    if (request.command() == Command.FT_CREATE) {
+      if (catalog.find(name).isPresent()) {
+        throw new RefusalException(INDEX_EXISTS);
+      }
+      return catalog.create(catalogs.newIndexId(), name,
+          caller.checked(Schema.parse(Syntax.rest(args)), KeyAccess.RO_ACCESS));
+    }
+    if (request.command() != Command.FT_ALTER) {
+      return withAlias(catalog, name, args, caller);
+    }
+    Catalog.Index index = caller.index(catalog, name, UNKNOWN_INDEX);
+    if (!args.takeIf("SCHEMA") || !args.takeIf("ADD")) {
+      throw Syntax.unsupported("argument", args.takeText());
+    }
+    return catalog.with(new Catalog.Index(index.number(), index.id(), index.name(),
+        index.schema().withFields(Syntax.rest(args))));
+  }
+
+  private static Catalog withAlias(Catalog catalog, String alias, Args args, Caller caller) {
+    Command command = args.request().command();
+    if (command != Command.FT_ALIASADD && catalog.aliases().containsKey(alias)) {
+      caller.index(catalog, alias, UNKNOWN_INDEX);
+    } else if (command == Command.FT_ALIASDEL) {
+      throw new RefusalException("ERR Alias does not exist");
+    } else if (catalog.find(alias).isPresent()) {
+      throw new RefusalException("ERR Alias already exists");
+    }
+    return catalog.withAliases(command == Command.FT_ALIASDEL
+        ? all -> all.remove(alias)
+        : all -> all.put(alias, caller.index(catalog, args.takeText(), UNKNOWN_INDEX).name()));
+  }
+}

@@ -1,0 +1,73 @@
+package io.pika.node.search.index;
+
+import io.pika.node.search.schema.Field;
+import io.pika.node.search.schema.RowReader;
+import io.pika.node.search.schema.RowWriter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The forward index of a document. An update derives the old postings from it, and a query decides on it alone whether the document
+ * matches. Fields are decoded on first use. For one thread.
+ *
+ * <pre>| changesAtMs | score | length | fields: FieldValues, or no bytes if it is missing |</pre>
+ */
+public final class DocumentRow {
+  private static final byte[] MISSING = {};
+
+  private final long changesAtMs;
+  private final double score;
+  private final int length;
+  private final List<byte[]> fields;
+  private final Map<Integer, FieldValues> decoded = new HashMap<>();
+
+  DocumentRow(long changesAtMs, double score, int length, List<byte[]> fields) {
+    this.changesAtMs = changesAtMs;
+    this.score = score;
+    this.length = length;
+    this.fields = fields;
+  }
+
+  static DocumentRow decode(byte[] bytes) {
+    RowReader in = new RowReader(bytes);
+    return new DocumentRow(in.number(), in.real(), in.integer(), in.list(RowReader::bytes));
+  }
+
+  byte[] encode() {
+    return new RowWriter().number(changesAtMs).real(score).number(length).list(fields, RowWriter::bytes)
+        .toArray();
+  }
+
+  /** Whether something may have expired that the expirer has not deleted yet. */
+  boolean isOutdated(long nowMs) {
+    return changesAtMs != 0 && changesAtMs <= nowMs;
+  }
+
+  public double score() {
+    return score;
+  }
+
+  /** In words. */
+  public int length() {
+    return length;
+  }
+
+  public long bytes() {
+    return fields.stream().mapToLong(field -> field.length).sum();
+  }
+
+  byte[] encoded(Field field) {
+    return field.number() < fields.size() ? fields.get(field.number()) : MISSING;
+  }
+
+  public boolean has(Field field) {
+    return encoded(field).length > 0;
+  }
+
+  public FieldValues of(Field field) {
+    return has(field)
+        ? decoded.computeIfAbsent(field.number(), _ -> FieldValues.decode(encoded(field)))
+        : FieldValues.NONE;
+  }
+}

@@ -1,0 +1,157 @@
+package io.pika.node.search.index;
+
+import static java.util.Objects.requireNonNull;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.pika.core.bytes.Bytes;
+import io.pika.node.search.schema.Catalog;
+import io.pika.node.search.schema.RowReader;
+import io.pika.node.search.schema.RowWriter;
+import io.pika.node.search.schema.Schema;
+import io.pika.node.store.api.CacheMissException;
+import io.pika.node.store.api.Elements;
+import io.pika.node.store.api.KeyRange;
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.WrappedKeySpace;
+import io.pika.node.store.collection.DocumentIndexer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/** Maintains the indexes of all slots of a node. It holds only caches; all state is in the slots. Thread-safe. */
+public final class SlotIndexer implements DocumentIndexer {
+  private static final byte[] CATALOG_ROW = {'c'};
+  private static final int BACKFILL_KEYS = 256;
+  /** The analysis of a page, in steps of about a microsecond. */
+  private static final int BACKFILL_WORK = 20_000;
+  /** The heap of a parsed catalog, relative to its stored size. */
+  private static final int PARSED_FACTOR = 32;
+
+  private final Cache<Bytes, Catalog> catalogs = Caffeine.newBuilder().executor(Runnable::run)
+      .maximumWeight(Runtime.getRuntime().maxMemory() / 64)
+      .<Bytes, Catalog>weigher((bytes, _) -> PARSED_FACTOR * bytes.size()).build();
+  private final Centroids.Loader centroids = new Centroids.Loader();
+  private final LongAdder updates = new LongAdder();
+
+  public Centroids.Loader centroids() {
+    return centroids;
+  }
+
+  /** How often a document was compared with its rows. */
+  public long updates() {
+    return updates.sum();
+  }
+
+  public Catalog catalog(KeySpace slot) {
+    byte[] stored = slot.elements(CATALOG).get(CATALOG_ROW);
+    return stored == null
+        ? Catalog.NONE
+        : catalogs.get(Bytes.of(stored), bytes -> Catalog.decode(bytes.array()));
+  }
+
+  @Override
+  public boolean hasIndexes(KeySpace slot) {
+    return !catalog(slot).indexes().isEmpty();
+  }
+
+  @Override
+  public void update(KeySpace slot, List<Bytes> keys) {
+    for (Catalog.Index index : catalog(slot).indexes()) {
+      List<Bytes> covered = keys.stream().filter(key -> index.schema().covers(key.array())).toList();
+      IndexRows rows = new IndexRows(slot, index);
+      prefetch(rows, covered);
+      covered.forEach(key -> updateOne(rows, key));
+    }
+  }
+
+  private static void prefetch(IndexRows rows, List<Bytes> keys) {
+    if (rows.slot().retry() != null) {
+      CacheMissException.forEach(keys, rows::storedRow);
+    }
+  }
+
+  private void updateOne(IndexRows rows, Bytes key) {
+    new DocumentUpdate(rows, centroids, key).run();
+    updates.increment();
+  }
+
+  /** Stores another catalog: drops the rows of indexes that are gone, and starts the backfill of new or altered ones. */
+  public void adopt(KeySpace slot, Catalog next) {
+    Catalog before = catalog(slot);
+    slot.elements(CATALOG).put(CATALOG_ROW, next.encode());
+    before.indexes().stream().filter(index -> next.withId(index.id()).isEmpty())
+        .forEach(index -> slot.elements(index.number()).deleteRange(Elements.FROM_START, null));
+    for (Catalog.Index index : next.indexes()) {
+      boolean scans = before.withId(index.id())
+          .map(old -> !old.schema().words().equals(index.schema().words()))
+          .orElse(!index.schema().options().contains(Schema.SKIP_INITIAL_SCAN));
+      if (scans && slot.keys() > 0) {
+        saveCursor(new IndexRows(slot, index), 0, Bytes.EMPTY);
+      }
+    }
+  }
+
+  @Override
+  public boolean backfill(KeySpace slot) {
+    List<IndexRows> unfinished = catalog(slot).indexes().stream().map(index -> new IndexRows(slot, index))
+        .filter(rows -> rows.keysToBackfill() > 0).toList();
+    if (!unfinished.isEmpty()) {
+      backfillPage(unfinished.getLast());
+    }
+    return unfinished.stream().anyMatch(rows -> rows.keysToBackfill() > 0);
+  }
+
+  private void backfillPage(IndexRows index) {
+    RowReader cursor = new RowReader(requireNonNull(index.rows().get(RowNames.backfill())));
+    long visited = cursor.number();
+    List<Bytes> keys = new ArrayList<>();
+    Bytes next = firstCovered(index.schema(), cursor.bytes());
+    for (int walks = 0; next != null && keys.size() < BACKFILL_KEYS
+        && walks < index.schema().prefixes().size(); walks++) {
+      byte[] stop = index.slot().walk(new KeyRange(next.array(), null, KeyRange.Order.UP),
+          BACKFILL_KEYS - keys.size(),
+          (key, _) -> index.schema().covers(key) && keys.add(Bytes.of(key)));
+      next = stop == null ? null : firstCovered(index.schema(), stop);
+    }
+    prefetch(index, keys);
+    int done = 0;
+    CountedWork slot = new CountedWork(index.slot());
+    for (; done < keys.size() && slot.spent < BACKFILL_WORK; done++) {
+      updateOne(new IndexRows(slot, index.schema(), index.rows()), keys.get(done));
+    }
+    saveCursor(index, visited + done, done < keys.size() ? keys.get(done) : next);
+  }
+
+  private static final class CountedWork extends WrappedKeySpace {
+    private long spent;
+
+    CountedWork(KeySpace slot) {
+      super(slot);
+    }
+
+    @Override
+    public void work(int steps) {
+      spent += steps;
+      keys.work(steps);
+    }
+  }
+
+  /** The first possible key of the index at or after this one. */
+  private static @Nullable Bytes firstCovered(Schema schema, byte[] from) {
+    return schema.covers(from)
+        ? Bytes.of(from)
+        : schema.prefixes().stream().filter(prefix -> prefix.compareTo(Bytes.of(from)) > 0)
+            .min(Comparator.naturalOrder()).orElse(null);
+  }
+
+  private static void saveCursor(IndexRows index, long visited, @Nullable Bytes next) {
+    if (next == null) {
+      index.rows().delete(RowNames.backfill());
+    } else {
+      index.rows().put(RowNames.backfill(), new RowWriter().number(visited).bytes(next.array()).toArray());
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package io.pika.node.search.leader;
+
+import io.pika.core.bytes.Bytes;
+import io.pika.node.engine.scan.RangeExecutor;
+import io.pika.node.engine.task.RangeTask;
+import io.pika.node.search.index.Centroids;
+import io.pika.node.search.index.DocumentRow;
+import io.pika.node.search.index.IndexRows;
+import io.pika.node.search.index.IndexState;
+import io.pika.node.search.index.RowNames;
+import io.pika.node.search.index.SlotIndexer;
+import io.pika.node.search.query.SearchBudget;
+import io.pika.node.search.schema.Catalog;
+import io.pika.node.search.schema.Field;
+import io.pika.node.store.Batch;
+import io.pika.node.store.InternalKeys;
+import io.pika.node.store.api.CacheMissException;
+import io.pika.node.store.api.ElementWalk;
+import io.pika.node.store.api.KeySpace;
+import io.pika.proxy.protocol.RefusalException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one slot's index page by page. It holds the slot's lock only while it copies a page, so writes go on during a query. */
+final class IndexReader {
+  private static final int PAGE_ROWS = 1024;
+  private static final int PAGE_BYTES = 512 << 10;
+  private static final int PAGE_KEYS = 256;
+
+  private final Target target;
+  private final int slot;
+  private final Opened opened;
+
+  /** An index at a version of the catalog, in the slots of a task. */
+  record Target(RangeExecutor ranges, SlotIndexer indexer, RangeTask task, long version, long id) {
+    <T> T run(int slot, BiFunction<Batch, KeySpace, T> work) {
+      return ranges.inSlot(task, slot, work);
+    }
+
+    IndexRows rows(KeySpace slot) {
+      Catalog catalog = indexer.catalog(slot);
+      return new IndexRows(slot, catalog.withId(id).filter(_ -> catalog.version() == version)
+          .orElseThrow(() -> new RefusalException(SearchStep.STALE)));
+    }
+  }
+
+  private record Opened(IndexState state, Optional<Predicate<byte[]>> ownKeys, SearchBudget budget) {}
+
+  /** Turns a row into an item under the lock; null skips it. */
+  interface Decoder<T> {
+    @Nullable
+    T decode(IndexRows index, Bytes key, byte[] value);
+  }
+
+  record Page<T>(List<Map.Entry<Bytes, T>> items, int rows, @Nullable Bytes next) {
+    byte @Nullable [] nextName() {
+      return next == null ? null : next.array();
+    }
+  }
+
+  IndexReader(Target target, int slot, SearchBudget budget) {
+    this.target = target;
+    this.slot = slot;
+    this.opened = target.run(slot, (batch, keys) -> new Opened(target.rows(keys).state(),
+        new InternalKeys(batch, keys.table(), slot).ownKeysAfterSplit(), budget));
+  }
+
+  /** Its counters include the orphaned keys of a split. */
+  IndexState state() {
+    return opened.state;
+  }
+
+  boolean hasOrphans() {
+    return opened.ownKeys.isPresent();
+  }
+
+  private boolean isOwn(Bytes key) {
+    return opened.ownKeys.isEmpty() || opened.ownKeys.get().test(key.array());
+  }
+
+  SearchBudget budget() {
+    return opened.budget;
+  }
+
+  /** The work may run several times. */
+  <T> T locked(Function<IndexRows, T> work) {
+    return target.run(slot, (_, keys) -> work.apply(target.rows(keys)));
+  }
+
+  Centroids centroids(Field field) {
+    return locked(index -> target.indexer.centroids().load(index, field));
+  }
+
+  long scan(byte[] prefix, long limit, BiConsumer<Bytes, byte[]> visitor) {
+    return scan(prefix, RowNames.end(prefix), limit, (_, _, value) -> value, visitor);
+  }
+
+  /** Visits rows by their documents' keys. Returns how many it has read, at most the limit. */
+  <T> long scan(byte[] from, byte[] to, long limit, Decoder<T> decoder, BiConsumer<Bytes, T> visitor) {
+    long read = 0;
+    for (byte[] next = from; next != null && read < limit && Arrays.compareUnsigned(next, to) < 0;) {
+      Page<T> page = page(next, to, (int) Math.min(PAGE_ROWS, limit - read), decoder);
+      page.items.forEach(item -> visitor.accept(item.getKey(), item.getValue()));
+      read += page.rows;
+      next = page.nextName();
+    }
+    return read;
+  }
+
+  <T> Page<T> page(byte[] from, byte[] to, int maxRows, Decoder<T> decoder) {
+    Page<T> page = locked(index -> readPage(index, index.rows().walk(from, to), maxRows, decoder));
+    budget().read(page.rows);
+    return page;
+  }
+
+  private <T> Page<T> readPage(IndexRows index, ElementWalk walk, int maxRows, Decoder<T> decoder) {
+    List<Map.Entry<Bytes, T>> items = new ArrayList<>();
+    int rows = 0;
+    try (walk) {
+      for (long bytes = 0; walk.next(); rows++) {
+        if (rows == maxRows || bytes >= PAGE_BYTES) {
+          return new Page<>(items, rows, Bytes.of(walk.name()));
+        }
+        Bytes key = RowNames.keyOf(walk.name());
+        byte[] value = walk.value();
+        bytes += (long) key.size() + value.length;
+        T item = isOwn(key) ? decoder.decode(index, key, value) : null;
+        if (item != null) {
+          items.add(Map.entry(key, item));
+        }
+      }
+    }
+    return new Page<>(items, rows, null);
+  }
+
+  void allDocuments(BiConsumer<Bytes, DocumentRow> visitor) {
+    scan(RowNames.documents(), RowNames.end(RowNames.documents()), Long.MAX_VALUE, IndexRows::document,
+        visitor);
+  }
+
+  void documents(List<Bytes> keys, BiConsumer<Bytes, DocumentRow> visitor) {
+    lookUp(keys, (index, key) -> Optional.ofNullable(index.document(key)), DocumentRow::bytes, visitor);
+  }
+
+  /** Reads something for each key, in order. The cache misses of a page are fetched together. */
+  <T> void lookUp(List<Bytes> keys, BiFunction<IndexRows, Bytes, Optional<T>> read, ToLongFunction<T> size,
+      BiConsumer<Bytes, T> visitor) {
+    for (int done = 0; done < keys.size();) {
+      List<Bytes> wanted = keys.subList(done, Math.min(keys.size(), done + PAGE_KEYS));
+      List<Optional<T>> found = locked(index -> {
+        List<Optional<T>> page = new ArrayList<>();
+        long[] bytes = {0};
+        CacheMissException.forEach(wanted, key -> {
+          if (bytes[0] < PAGE_BYTES) {
+            page.add(isOwn(key) ? read.apply(index, key) : Optional.empty());
+            page.getLast().ifPresent(item -> bytes[0] += size.applyAsLong(item));
+          }
+        });
+        return page;
+      });
+      budget().read(found.size());
+      for (Optional<T> item : found) {
+        Bytes key = keys.get(done++);
+        item.ifPresent(value -> visitor.accept(key, value));
+      }
+    }
+  }
+}

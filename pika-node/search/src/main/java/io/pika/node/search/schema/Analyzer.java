@@ -1,0 +1,82 @@
+package io.pika.node.search.schema;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.tartarus.snowball.SnowballStemmer;
+
+/** Splits text into lowercase words, and stems them with Snowball. */
+public record Analyzer(Language language, Set<String> stopWords) {
+  public static final Analyzer DEFAULT = new Analyzer(Language.ENGLISH,
+      Set.of(
+          ("a an and are as at be but by for if in into is it no not of on or such that the their then there these "
+              + "they this to was will with").split(" ")));
+  private static final int MIN_STEMMED_LENGTH = 4;
+  private static final int MAX_STEMMED_LENGTH = 64;
+  private static final int MAX_WORDS = 200_000;
+
+  /** The languages with a stemmer. */
+  public enum Language {
+    ARABIC, ARMENIAN, BASQUE, CATALAN, DANISH, DUTCH, ENGLISH, FINNISH, FRENCH, GERMAN, GREEK, HINDI,
+    HUNGARIAN, INDONESIAN,
+    IRISH, ITALIAN, LITHUANIAN, NEPALI, NORWEGIAN, PORTUGUESE, ROMANIAN, RUSSIAN, SERBIAN, SPANISH, SWEDISH,
+    TAMIL, TURKISH, YIDDISH
+  }
+
+  public Analyzer in(String name) {
+    return new Analyzer(Syntax.choice(Language.class, "language", name), stopWords);
+  }
+
+  public static boolean isWordPart(int letter) {
+    return letter > 127 || letter == '_' || Character.isLetterOrDigit(letter);
+  }
+
+  public static String fold(String text) {
+    return text.toLowerCase(Locale.ROOT);
+  }
+
+  /** Without stop words. A backslash makes the next character part of the word. */
+  public List<String> words(String text) {
+    List<String> words = new ArrayList<>();
+    StringBuilder word = new StringBuilder();
+    for (int at = 0; at <= text.length(); at++) {
+      char letter = at < text.length() ? text.charAt(at) : ' ';
+      if (letter == '\\' && at + 1 < text.length()) {
+        word.append(text.charAt(++at));
+      } else if (isWordPart(letter)) {
+        word.append(letter);
+      } else if (!word.isEmpty()) {
+        words.add(fold(word.toString()));
+        checkWords(words.size());
+        word.setLength(0);
+      }
+    }
+    words.removeIf(stopWords::contains);
+    return words;
+  }
+
+  public static void checkWords(int count) {
+    Syntax.checkLimit(count, MAX_WORDS, "words or tags in a document");
+  }
+
+  /** For one thread. */
+  public UnaryOperator<String> stemmer() {
+    String name = language.name().charAt(0) + fold(language.name().substring(1));
+    try {
+      SnowballStemmer stemmer = Class.forName("org.tartarus.snowball.ext." + name + "Stemmer")
+          .asSubclass(SnowballStemmer.class).getConstructor().newInstance();
+      return word -> {
+        if (word.length() < MIN_STEMMED_LENGTH || word.length() > MAX_STEMMED_LENGTH) {
+          return word;
+        }
+        stemmer.setCurrent(word);
+        stemmer.stem();
+        return stemmer.getCurrent();
+      };
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("no stemmer for " + name, e);
+    }
+  }
+}
