@@ -12,7 +12,7 @@ import { escape, unescape, type Bytes } from './bytes';
 import { write } from './client';
 import { Elements, preview } from './elements';
 import { checkedTtl, draftOf, TtlField, ValueField, valueOf } from './fields';
-import { isKnownType, MAX_STRING_BYTES, readFacts, readString, type KeyFacts } from './keys';
+import { isKnownType, isTextType, MAX_STRING_BYTES, readFacts, readText, type KeyFacts, type TextType } from './keys';
 
 interface Props {
   table: string;
@@ -35,12 +35,12 @@ export function KeyView(props: Props): JSX.Element {
       <>
         <dl class="facts plain">
           <div><dt>{t('type')}</dt><dd>{facts.type}</dd></div>
-          <div><dt>{facts.type === 'string' ? t('size') : t('elements')}</dt><dd>{facts.type === 'string' ? say.bytes(facts.length) : say.whole(facts.length)}</dd></div>
+          <div><dt>{isTextType(facts.type) ? t('size') : t('elements')}</dt><dd>{isTextType(facts.type) ? say.bytes(facts.length) : say.whole(facts.length)}</dd></div>
           <div><dt>{t('data.expires')}</dt><dd>{facts.ttlMs < 0 ? t('never') : say.duration(facts.ttlMs / 1000)}</dd></div>
         </dl>
         <Actions {...props} ttlMs={facts.ttlMs} onChanged={refresh} />
-        {facts.type === 'string' && <StringValue key={version} table={table} name={name} onChanged={refresh} />}
-        {isKnownType(facts.type) && facts.type !== 'string' && <Elements key={facts.type} table={table} name={name} type={facts.type} version={version} onChanged={refresh} />}
+        {isTextType(facts.type) && <StringValue key={`${version} ${facts.type}`} table={table} name={name} type={facts.type} onChanged={refresh} />}
+        {isKnownType(facts.type) && !isTextType(facts.type) && <Elements key={facts.type} table={table} name={name} type={facts.type} version={version} onChanged={refresh} />}
       </>
     );
   };
@@ -87,19 +87,20 @@ function Actions({ table, name, ttlMs, onChanged, onGone }: Props & { ttlMs: num
 interface StringProps {
   table: string;
   name: Bytes;
+  type: TextType;
   onChanged: () => void;
 }
 
 function StringValue(props: StringProps): JSX.Element {
-  const asked = useAsked(() => readString(props.table, props.name), []);
+  const asked = useAsked(() => readText(props.table, props.name, props.type), []);
   return <Answer asked={asked}>{(value) => <StringForm {...props} value={value} />}</Answer>;
 }
 
-function StringForm({ table, name, value, onChanged }: StringProps & { value: Bytes }): JSX.Element {
+function StringForm({ table, name, type, value, onChanged }: StringProps & { value: Bytes }): JSX.Element {
   const isPartial = value.length > MAX_STRING_BYTES;
   // The part may end inside a UTF-8 sequence.
   const [draft, setDraft] = useState(() => draftOf(isPartial ? value.replace(/[\u00c0-\u00ff][\u0080-\u00bf]{0,3}$/, '') : value));
-  const [save, order] = useOrder(async () => write(table, [['SET', name, valueOf(draft), 'KEEPTTL']]), () => {
+  const [save, order] = useOrder(async () => write(table, [type === 'string' ? ['SET', name, valueOf(draft), 'KEEPTTL'] : ['JSON.SET', name, '$', valueOf(draft)]]), () => {
     note(t('data.saved'));
     onChanged();
   });

@@ -4,9 +4,12 @@ import { ApiError } from '../api/request';
 import { escape, fromText, type Bytes } from './bytes';
 import { bytes, list, pairs, read, type Command } from './client';
 
-export const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream'] as const;
+export const JSON_TYPE = 'ReJSON-RL';
+export const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream', JSON_TYPE] as const;
 export type KeyType = (typeof TYPES)[number];
-export type CollectionType = Exclude<KeyType, 'string'>;
+/** Edited as one text. */
+export type TextType = 'string' | typeof JSON_TYPE;
+export type CollectionType = Exclude<KeyType, TextType>;
 
 export interface Page<T> {
   items: T[];
@@ -34,6 +37,8 @@ const SCAN_COUNTS = [100, 400, 1600, 6400, 6400, 6400];
 
 export const isKnownType = (type: string): type is KeyType => TYPES.some((known) => known === type);
 
+export const isTextType = (type: string): type is TextType => type === 'string' || type === JSON_TYPE;
+
 /** Asks for less until the reply fits. */
 async function fitting<T>(count: number, ask: (count: number) => Promise<T>): Promise<T> {
   try {
@@ -59,7 +64,9 @@ export async function findKeys(table: string, filter: { pattern: string; type: s
   return { items: [...new Map([...items, ...rest.items].map((key) => [key.name, key])).values()], next: rest.next };
 }
 
-const LENGTH: Record<KeyType, string> = { string: 'STRLEN', hash: 'HLEN', list: 'LLEN', set: 'SCARD', zset: 'ZCARD', stream: 'XLEN' };
+const LENGTH: Record<string, Command> = {
+  string: ['STRLEN'], hash: ['HLEN'], list: ['LLEN'], set: ['SCARD'], zset: ['ZCARD'], stream: ['XLEN'], [JSON_TYPE]: ['JSON.DEBUG', 'MEMORY'], 'MBbloom--': ['BF.CARD'],
+};
 
 export interface KeyFacts {
   /** `none` if the key does not exist. */
@@ -73,12 +80,14 @@ export interface KeyFacts {
 export async function readFacts(table: string, key: Bytes): Promise<KeyFacts> {
   const [found, ttlMs] = await read(table, ['TYPE', key], ['PTTL', key]);
   const type = bytes(found);
-  const [length = 0] = isKnownType(type) ? await read(table, [LENGTH[type], key]) : [];
+  const measure = LENGTH[type];
+  const [length = 0] = measure ? await read(table, [...measure, key]) : [];
   return { type, ttlMs: Number(ttlMs), length: Number(length) };
 }
 
-export async function readString(table: string, key: Bytes): Promise<Bytes> {
-  return bytes((await read(table, ['GETRANGE', key, '0', String(MAX_STRING_BYTES)]))[0]);
+export async function readText(table: string, key: Bytes, type: TextType): Promise<Bytes> {
+  const [text] = await read(table, type === 'string' ? ['GETRANGE', key, '0', String(MAX_STRING_BYTES)] : ['JSON.GET', key, 'INDENT', '  ', 'NEWLINE', '\n', 'SPACE', ' ']);
+  return bytes(text).slice(0, MAX_STRING_BYTES + 1);
 }
 
 async function readElementsAtMost(table: string, key: Bytes, type: CollectionType, cursor: string, count: number): Promise<Page<Element>> {
@@ -104,7 +113,7 @@ export function readElements(table: string, key: Bytes, type: CollectionType, cu
 export function addCommand(key: Bytes, type: KeyType, { id, value }: Element): Command {
   const commands: Record<KeyType, Command> = {
     string: ['SET', key, value], hash: ['HSET', key, id, value], list: ['RPUSH', key, value], set: ['SADD', key, value],
-    zset: ['ZADD', key, id, value], stream: ['XADD', key, '*', id, value],
+    zset: ['ZADD', key, id, value], stream: ['XADD', key, '*', id, value], [JSON_TYPE]: ['JSON.SET', key, '$', value],
   };
   return commands[type];
 }

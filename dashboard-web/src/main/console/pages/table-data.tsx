@@ -6,11 +6,12 @@ import { unescape, type Bytes } from '../data/bytes';
 import { write } from '../data/client';
 import { preview } from '../data/elements';
 import { checkedTtl, TtlField, useElementFields } from '../data/fields';
+import { IndexSearch } from '../data/index-search';
 import { KeyView } from '../data/key-view';
 import { createCommand, findKeys, TYPES, type KeyType } from '../data/keys';
 import { usePages } from '../data/pages';
 import { FormDialog } from '../ui/form-dialog';
-import { Answer, Badge, Button, Card, Quiet, Select, Text } from '../ui/parts';
+import { Answer, Badge, Button, Card, Quiet, Select, Switch, Text } from '../ui/parts';
 import { t } from '../words/words';
 
 const TYPE_CHOICES = TYPES.map((value) => ({ value, text: value }));
@@ -31,6 +32,7 @@ export function TableData({ table }: { table: Table }): JSX.Element {
 }
 
 function Browser({ table }: { table: string }): JSX.Element {
+  const [mode, setMode] = useState<'name' | 'index'>('name');
   const [pattern, setPattern] = useState('');
   const [type, setType] = useState('');
   const [search, setSearch] = useState({ pattern, type, number: 0 });
@@ -44,12 +46,17 @@ function Browser({ table }: { table: string }): JSX.Element {
   return (
     <div class="browser">
       <Card title={t('data.keys')} aside={<Button kind="main" icon="plus" onClick={() => setAdding(true)}>{t('data.newKey')}</Button>} class="stack">
-        <form class="key-search" onSubmit={(event) => { event.preventDefault(); setSearch({ pattern, type, number: search.number + 1 }); }}>
-          <Text label={t('data.pattern')} value={pattern} onInput={setPattern} placeholder="user:*" />
-          <Select label={t('type')} value={type} onChange={setType} choices={[{ value: '', text: t('data.anyType') }, ...TYPE_CHOICES]} />
-          <Button type="submit">{t('data.search')}</Button>
-        </form>
-        <Keys key={search.number} table={table} filter={search} version={version} chosen={chosen} onChoose={setChosen} />
+        <Switch label={t('data.findBy')} value={mode} onChange={setMode} choices={[{ value: 'name', text: t('data.byName') }, { value: 'index', text: t('data.byIndex') }]} />
+        {mode === 'index' ? <IndexSearch table={table} version={version} chosen={chosen} onChoose={setChosen} /> : (
+          <>
+            <form class="key-search" onSubmit={(event) => { event.preventDefault(); setSearch({ pattern, type, number: search.number + 1 }); }}>
+              <Text label={t('data.pattern')} value={pattern} onInput={setPattern} placeholder="user:*" />
+              <Select label={t('type')} value={type} onChange={setType} choices={[{ value: '', text: t('data.anyType') }, ...TYPE_CHOICES]} />
+              <Button type="submit">{t('data.search')}</Button>
+            </form>
+            <Keys key={search.number} table={table} filter={search} version={version} chosen={chosen} onChoose={setChosen} />
+          </>
+        )}
       </Card>
       {chosen === undefined ? <Card><Quiet>{t('data.choose')}</Quiet></Card> : <KeyView key={`${version} ${chosen}`} table={table} name={chosen} onGone={show} />}
       {adding && <NewKey table={table} onMade={show} onClose={() => setAdding(false)} />}

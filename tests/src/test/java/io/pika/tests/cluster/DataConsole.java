@@ -104,6 +104,28 @@ record DataConsole(Page page, RespConnection client) {
     assertThat(page.getByText("No keys match")).isVisible();
   }
 
+  void addSearchAndEditJson() throws IOException {
+    client.call("FT.CREATE", MARKUP, "ON", "JSON", "SCHEMA", "$.text", "AS", "text", "TEXT");
+    button("New key").click();
+    field("Name").fill("doc");
+    field("Type").selectOption("ReJSON-RL");
+    field("Value").fill("{\"text\":\"lamps\"}");
+    submit();
+    button("By index").click();
+    assertThat(page.getByText("Documents: 1. Failures: 0. Indexed: 100%. Fields: @text TEXT")).isVisible();
+    page.getByLabel("Query").fill("@text:lamp");
+    button("Search").click();
+    page.locator(".key-list").getByText("doc").click();
+    assertThat(page.locator(".key-view textarea")).hasValue("{\n  \"text\": \"lamps\"\n}");
+    page.locator(".key-view textarea").fill("{\"text\": \"desk\"}");
+    button("Save").click();
+    assertThat(page.locator(".key-view .facts")).containsText("15 B");
+    button("Search").click();
+    assertThat(page.getByText("No keys match")).isVisible();
+    assertThat(page.locator("main img")).hasCount(0);
+    client.call("FT.DROPINDEX", MARKUP, "DD");
+  }
+
   void flushInTheCommandLine() {
     open("Command line");
     Locator prompt = page.locator(".prompt input");

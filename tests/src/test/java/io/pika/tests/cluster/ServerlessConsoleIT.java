@@ -80,6 +80,7 @@ final class ServerlessConsoleIT {
       button(page, "Wake and browse").click();
       data.addAndEditAKeyOfEachType();
       data.editBinaryDataAndDeleteIt();
+      data.addSearchAndEditJson();
       data.createAndRevokeAToken();
       Instant written = Instant.now();
       page.locator(".tabs").getByText("Restore").click();
