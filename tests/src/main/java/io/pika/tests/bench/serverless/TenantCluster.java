@@ -84,9 +84,13 @@ public final class TenantCluster {
     return pika.gateway("");
   }
 
+  void createTenant() throws IOException, InterruptedException {
+    activations.createTenant(TENANT, Database.values().length);
+  }
+
   /** Creates the tenant, fills and suspends its databases, and wakes the main one. Returns how long the fill took. */
   Duration prepare() throws IOException, InterruptedException {
-    activations.createTenant(TENANT, Database.values().length);
+    createTenant();
     long started = System.nanoTime();
     for (Database database : Database.values()) {
       side(database).run(LoadCase.PIPELINED_SET, new SequentialDraw(1), Extent.of(database.keys));
