@@ -79,6 +79,7 @@ public final class RdbDownload {
   private long receive(FileChannel file) throws IOException {
     InputStream in = copying(file);
     RdbFile rdb = new RdbFile(in, RdbFile.Position.START, Runtime.getRuntime().maxMemory() / 4);
+    rdb.skipModules(new ModuleKeys());
     try {
       for (RdbEntry entry = rdb.next(); entry != null; entry = rdb.next()) {
         if (entry instanceof RdbEntry.Key key) {
@@ -96,6 +97,19 @@ public final class RdbDownload {
           : damage.getMessage();
       in.readNBytes(MAX_ERROR_BYTES);
       throw new IOException(trailingError(file).orElse("export failed: " + cause), damage);
+    }
+  }
+
+  /** Counts JSON documents and Bloom filters. */
+  private final class ModuleKeys implements RdbFile.ModuleListener {
+    @Override
+    public void key(long database, byte[] name, String moduleType) {
+      keys++;
+    }
+
+    @Override
+    public void auxiliary(String moduleType) {
+      // It belongs to no key.
     }
   }
 

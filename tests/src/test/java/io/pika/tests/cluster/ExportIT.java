@@ -86,6 +86,21 @@ final class ExportIT {
     assertRedisHas(Map.of(), table);
   }
 
+  @Test
+  void jsonAndBloomFiltersAreExportedAndImported() throws Exception {
+    cluster.processes().createTable("modules", 2, "");
+    String large = "[" + "1.5,".repeat(50_000) + "null]";
+    send("modules", "JSON.SET j $ " + large, "BF.RESERVE b 0.001 2", "BF.MADD b x y z",
+        "EXPIREAT b 4000000000");
+    assertThat(export(0, "modules")).contains("keys: 2");
+    ImportTarget copy = ImportTarget.create(cluster.processes(), "modules-copy", directory);
+    copy.run(0, file.toString());
+    assertThat(copy.call("JSON.GET j").text()).isEqualTo(large);
+    assertThat(copy.call("BF.MEXISTS b x y z other").items()).map(each -> each.number()).containsExactly(1L,
+        1L, 1L, 0L);
+    assertThat(copy.call("EXPIRETIME b").number()).isEqualTo(4_000_000_000L);
+  }
+
   private static void fill(String table) throws IOException {
     RedisWorld.fillLarge(cluster.connect(table));
     send(table, "SET text v EX 100000", "SET gone v PX 1", "SET number -70000", "SETBIT bits 20000000 1",
