@@ -155,6 +155,8 @@ class PodsIT {
         ofKind(seen, "error").size(), ofKind(seen, "disconnected").size(),
         longestSeconds(seen, "reconnect")));
     System.out.println(report.getLast());
+    Files.writeString(Path.of("target/pods-" + name.replace(' ', '-') + ".log"),
+        sandbox.run("tail -n 300 /var/log/pods/*/*/*.log || true"));
     assertThat(ofKind(seen, "wrong")).as(name).isEmpty();
     assertThat(ofKind(seen, "error")).as(name).isEmpty();
     if (gateways == Gateways.STAY) {

@@ -10,6 +10,8 @@ import java.util.Optional;
 public final class Lifecycle {
   /** One late heartbeat must not turn a graceful shutdown into a failover. */
   private static final int MAX_FAILURES = 3;
+  /** At least 10 s, which outlasts an election. A drain may evict the leading manager together with this node. */
+  private static final int MAX_FAILURES_WITH_TIME_TO_SPARE = 40;
   private static final String UNANSWERED = "the manager's reply";
 
   private enum Phase {
@@ -21,7 +23,7 @@ public final class Lifecycle {
   private String waitFor = UNANSWERED;
   private boolean canAwaitSuccessor;
   /** Consecutive failed calls. Starts at the limit: no manager has answered yet. */
-  private int failures = MAX_FAILURES;
+  private int failures = MAX_FAILURES_WITH_TIME_TO_SPARE;
 
   Lifecycle(Runnable heartbeatNow) {
     this.heartbeatNow = heartbeatNow;
@@ -41,7 +43,8 @@ public final class Lifecycle {
 
   /** What the current phase waits for. */
   public synchronized Optional<String> blocker() {
-    return waitFor.isEmpty() || failures == MAX_FAILURES ? Optional.empty() : Optional.of(waitFor);
+    int limit = canAwaitSuccessor ? MAX_FAILURES_WITH_TIME_TO_SPARE : MAX_FAILURES;
+    return waitFor.isEmpty() || failures >= limit ? Optional.empty() : Optional.of(waitFor);
   }
 
   /** Empty if the node is ready. Once confirmed it stays ready, so that replication lag cannot take every node out of a load balancer. */
@@ -71,10 +74,10 @@ public final class Lifecycle {
   }
 
   synchronized void unanswered() {
-    failures = Math.min(failures + 1, MAX_FAILURES);
+    failures = Math.min(failures + 1, MAX_FAILURES_WITH_TIME_TO_SPARE);
   }
 
   synchronized void refused() {
-    failures = MAX_FAILURES;
+    failures = MAX_FAILURES_WITH_TIME_TO_SPARE;
   }
 }

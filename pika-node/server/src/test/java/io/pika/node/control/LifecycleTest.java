@@ -45,6 +45,18 @@ final class LifecycleTest {
   }
 
   @Test
+  void shutdownWithTimeToSpareOutlastsAnElection() {
+    lifecycle.registered();
+    lifecycle.allowWaitForSuccessor(true);
+    lifecycle.beginShutdown();
+    for (int lost = 0; lost < 40; lost++) {
+      assertThat(lifecycle.blocker()).isPresent();
+      lifecycle.unanswered();
+    }
+    assertThat(lifecycle.blocker()).isEmpty();
+  }
+
+  @Test
   void shutdownGivesUpAtTheThirdLostHeartbeat() {
     lifecycle.registered();
     lifecycle.beginShutdown();
