@@ -297,7 +297,7 @@ public final class Controller {
     nodes.orders().goOn();
     NodeLifecycle lifecycle = lifecycle();
     lifecycle.transfers().forEach(nodes.orders()::handOver);
-    changed |= carryOut(lifecycle.suspensions(serverless::canStartNodes).stream()
+    changed |= carryOut(lifecycle.suspensions(serverless::mayStartNodes).stream()
         .map(step -> new Submission(step, new CompletableFuture<>())).toList());
     Plan plan = Planner.plan(state, state.runningJobs(), id -> state.tables().tailMap(id, false).values(),
         serverless.with(twins.with(nodes.reports().now())), rules);

@@ -184,12 +184,14 @@ final class PoolSizer {
         .anyMatch(table -> table.asServerless().phase() == Phase.SUSPENDING)) {
       return true;
     }
-    return hasProvisioner() ? canStartNodes() : nowMs.getAsLong() - lastRemovalMs < RESTART_MS;
+    return hasProvisioner()
+        ? mayStartNodes() && (canReplaceNodes() || target.size() > 1)
+        : nowMs.getAsLong() - lastRemovalMs < RESTART_MS;
   }
 
-  synchronized boolean canStartNodes() {
-    return hasProvisioner() && assigned() < options.maxComputeNodes()
-        && (options.provisioner().error().isEmpty() || target.size() > 1);
+  /** Also while starts fail. A pod is often unschedulable for a moment during a drain, and a suspend would only begin the outage early. */
+  synchronized boolean mayStartNodes() {
+    return hasProvisioner() && assigned() < options.maxComputeNodes();
   }
 
   /** Why there is no idle node, if there is none. Clients see it, so the provisioner's paths and log lines stay out. */

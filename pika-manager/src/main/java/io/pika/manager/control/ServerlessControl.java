@@ -148,8 +148,8 @@ public final class ServerlessControl {
         || (sizer.canReplaceNodes() && idleTenants.anyMaySuspend());
   }
 
-  boolean canStartNodes() {
-    return sizer.canStartNodes();
+  boolean mayStartNodes() {
+    return sizer.mayStartNodes();
   }
 
   /** Empty if the report is stale or changes nothing durable. */

@@ -258,10 +258,14 @@ final class LayoutTest {
   }
 
   @Test
-  void aStoppingWriterDoesNotWaitForNodesThatCannotStart() throws Exception {
-    sim.provisioner.error = "the image is missing";
+  void aStoppingWriterServesWhileStartsFailAndSuspendsWhenItsTimeIsUp() throws Exception {
+    sim.provisioner.error = "the pod is unschedulable";
     sim.node(FIRST).canAwaitSuccessor = true;
+    sim.node(FIRST).stopping = true;
+    sim.run(30_000);
+    assertThat(sim.phase(shop)).isEqualTo(Phase.ACTIVE);
 
+    sim.node(FIRST).canAwaitSuccessor = false;
     terminate(FIRST);
 
     assertThat(sim.phase(shop)).isEqualTo(Phase.SUSPENDED);
