@@ -1174,6 +1174,7 @@ components:
         commands: {type: array, minItems: 1, maxItems: 1000, items: {type: array, minItems: 1, items: {type: string}}}
         base64: {type: boolean, default: false, description: "All arguments and all strings in the results are in Base64, except errors and OK"}
         transaction: {type: boolean, default: false}
+        asOf: {type: string, description: "Reads a serverless table at this time or age, like PKASOF. Needs feature level 3"}
     SelfService:
       description: The most that the tenant may choose for itself. Needs feature level 3.
       type: object

@@ -12,6 +12,7 @@ import io.pika.manager.branch.BranchExpiry;
 import io.pika.manager.branch.BranchTasks;
 import io.pika.manager.branch.DescriptorPublisher;
 import io.pika.manager.branch.ExchangeTasks;
+import io.pika.manager.branch.ViewExpiry;
 import io.pika.manager.control.Term;
 import io.pika.manager.history.Recorder;
 import io.pika.manager.rest.RestServer;
@@ -50,6 +51,7 @@ final class BackgroundWork implements AutoCloseable {
     workers = new ArrayList<>(
         List.of(new Workers<>("tasks", terms, new TaskRunner(channels, ExchangeTasks.around(tasks))),
             new Workers<>("branch-expiry", terms, new BranchExpiry(System::currentTimeMillis)),
+            new Workers<>("view-expiry", terms, new ViewExpiry()),
             new Workers<>("storage-upkeep", terms, new StorageUpkeep(System::currentTimeMillis)),
             new Workers<>("balancer", terms, new Balancer(settings.get(ManagerSettings.BALANCE_INTERVAL))),
             new Workers<>("autoscaler", terms,

@@ -90,7 +90,9 @@ public final class BranchTasks {
     if (source == null || source.state() == TableState.DROPPING) {
       throw new TaskFailure("table " + lineage.sourceName() + " was dropped before the branch was complete");
     }
-    context.restoreAttachments(Descriptors.of(context.term(), source.id()));
+    if (!context.table().isView()) {
+      context.restoreAttachments(Descriptors.of(context.term(), source.id()));
+    }
     StoredState data = share(context, source, BranchRequest.newBuilder().setSourceTable(source.id())
         .setSourceCreatedMs(source.createdAtMs()).setAtMs(Long.parseLong(context.value(AT_MS))));
     context.restored(data.getEpoch(), data.getKeys(), data.getOriginTimeMs());
@@ -124,7 +126,10 @@ public final class BranchTasks {
     TableRecord target = context.table();
     request.setTargetTable(target.id()).setTargetPrefix(target.asServerless().storage().prefix());
     context.term().feed().table(target.id()).map(storage::descriptor).ifPresent(request::setTargetDescriptor);
-    context.term().awaitNodes(context.job().version(), TOPOLOGY_WAIT);
+    if (!target.isView()) {
+      // This takes a heartbeat. A client waits for a view, so that risks a retry instead.
+      context.term().awaitNodes(context.job().version(), TOPOLOGY_WAIT);
+    }
     BranchReply reply = storage.branch(calledFor, request.build());
     if (!reply.hasCreated()) {
       throw new TaskFailure(

@@ -3,6 +3,7 @@ package io.pika.manager.branch;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.Tenant;
 import io.pika.core.model.TenantNames;
+import io.pika.core.model.ViewNames;
 import io.pika.core.rpc.HistoryProto.BucketTable;
 import io.pika.core.rpc.HistoryProto.ListTablesReply;
 import io.pika.core.rpc.HistoryProto.StoredState;
@@ -32,7 +33,7 @@ public final class Catalog {
     RECOVERABLE,
     /** This cluster has recovered it, or is doing so. */
     RECOVERED,
-    /** It was recovered before. That copy has newer data, or was dropped. */
+    /** It was recovered before. That copy has newer data, or was dropped. Or it was a view for PKASOF. */
     SUPERSEDED,
     NAME_TAKEN,
     DAMAGED
@@ -113,7 +114,7 @@ public final class Catalog {
         table.getTableDescriptor().getVersion(),
         Descriptors.attachments(descriptor, AttachmentKind.USER).size(),
         Descriptors.attachments(descriptor, AttachmentKind.LIBRARY).size(), table.getState(),
-        table.getRecoveredAsCount() > 0, error);
+        table.getRecoveredAsCount() > 0 || ViewNames.isView(descriptor.getName()), error);
   }
 
   /** Reads an entry's whole descriptor again. */
@@ -208,8 +209,9 @@ public final class Catalog {
     return switch (status(entry)) {
       case RECOVERABLE, RECOVERED -> "";
       case DAMAGED -> entry.error();
-      case SUPERSEDED ->
-        "it was recovered before; to recover this older copy, give its prefix " + entry.prefix();
+      case SUPERSEDED -> ViewNames.isView(entry.name())
+          ? "it was a temporary view for PKASOF, and can be deleted"
+          : "it was recovered before; to recover this older copy, give its prefix " + entry.prefix();
       case NAME_TAKEN -> state.table(entry.name()) != null
           ? "this cluster has another table " + entry.name() + "; recover it under a new name"
           : "several tables are named " + entry.name() + "; to recover this one, give its prefix "

@@ -65,6 +65,7 @@ public final class ServerlessControl {
   private final Map<ComputePolicy.Promotion, Long> promotions = new ConcurrentHashMap<>();
   private final ComputeReports computeReports;
   private final LayoutControl layouts;
+  private final ViewUses views = new ViewUses();
   /** By table: when it entered its phase or first failed to wake. A new term starts the times again. */
   private final Map<Integer, Long> phaseSinceMs = new HashMap<>();
   /** By table that was changed while suspended: its version before that. */
@@ -161,6 +162,10 @@ public final class ServerlessControl {
 
   public ComputeReports computeReports() {
     return computeReports;
+  }
+
+  public ViewUses views() {
+    return views;
   }
 
   public LayoutControl layouts() {

@@ -9,6 +9,7 @@ import io.pika.core.model.Scaling;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
+import io.pika.core.model.ViewNames;
 import io.pika.manager.history.Occurrence.Kind;
 import io.pika.manager.plan.Alert.Severity;
 import io.pika.manager.text.Plural;
@@ -29,6 +30,9 @@ final class ComputeEvents {
 
   /** The earlier version is null if the table was suspended. */
   static List<Occurrence> between(@Nullable Table before, Table after) {
+    if (ViewNames.isView(after.name())) {
+      return List.of();
+    }
     ComputeEvents found = new ComputeEvents(after);
     if (before != null) {
       found.compareWriters(before);

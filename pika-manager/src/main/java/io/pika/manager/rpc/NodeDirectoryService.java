@@ -25,6 +25,8 @@ import io.pika.core.rpc.HeartbeatReply;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.NodeDirectoryGrpc;
 import io.pika.core.rpc.NodeWord;
+import io.pika.core.rpc.OpenViewReply;
+import io.pika.core.rpc.OpenViewRequest;
 import io.pika.core.rpc.Order;
 import io.pika.core.rpc.RegisterReply;
 import io.pika.core.rpc.RegisterRequest;
@@ -41,6 +43,7 @@ import io.pika.core.rpc.WakeTableRequest;
 import io.pika.core.rpc.WatchTopologyRequest;
 import io.pika.core.topology.ServerlessCodec;
 import io.pika.manager.backup.BackupNodes;
+import io.pika.manager.branch.PastViews;
 import io.pika.manager.control.NodeReports;
 import io.pika.manager.control.ServerlessControl;
 import io.pika.manager.control.Term;
@@ -320,6 +323,21 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
       check(term, request.getClusterId(), request.getNodeId(), "");
       return DatabaseSwaps.swap(term, request,
           order -> await(term, new Request.Recorded(order, client(term, request.getNodeId()))));
+    });
+  }
+
+  @Override
+  public void openView(OpenViewRequest request, StreamObserver<OpenViewReply> out) {
+    answer(out, () -> {
+      Term term = term();
+      refuseWhoKnowsMore(term, request.getClusterId(), request.getNodeId(), request.getSeen());
+      check(term, request.getClusterId(), request.getNodeId(), "");
+      try {
+        return new PastViews(term).open(request.getTable(), request.getAtMs(), System.currentTimeMillis());
+      } catch (InterruptedException stopping) {
+        Thread.currentThread().interrupt();
+        throw Status.UNAVAILABLE.withDescription("the manager is stopping").asRuntimeException();
+      }
     });
   }
 

@@ -89,7 +89,7 @@ final class Primary implements StandbyRounds.Round {
   /** A branch with a TTL is left out, because its copy would never expire. */
   private static boolean isFollowed(TableRecord table) {
     Lineage lineage = table.details().lineage();
-    return table.isServerless() && table.state() == TableState.READY
+    return table.isServerless() && table.state() == TableState.READY && !table.isView()
         && (lineage == null || lineage.expiresAtMs() == 0);
   }
 

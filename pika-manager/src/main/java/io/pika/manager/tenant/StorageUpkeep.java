@@ -63,7 +63,8 @@ public final class StorageUpkeep implements Workers.Work<Boolean> {
     awake.removeIf(id -> isFinished(term, id, now));
     if (term.feed().version() != seenVersion) {
       seenVersion = term.feed().version();
-      expiring = term.state().tables().values().stream().filter(table -> nextExpiryMs(table) != 0)
+      expiring = term.state().tables().values().stream()
+          .filter(table -> nextExpiryMs(table) != 0 && !table.isView())
           .map(TableRecord::id).toList();
       wakes.entrySet().removeIf(each -> !isLastWake(term.state().table(each.getKey()), each.getValue()));
     }

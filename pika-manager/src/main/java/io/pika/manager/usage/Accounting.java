@@ -2,6 +2,7 @@ package io.pika.manager.usage;
 
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Serverless;
+import io.pika.core.model.ViewNames;
 import io.pika.core.rpc.MeteredTable;
 import io.pika.core.rpc.StoredSize;
 import io.pika.core.rpc.TableTraffic;
@@ -100,7 +101,7 @@ final class Accounting {
     }
     batch.getStoredBytesMap().forEach((id, bytes) -> {
       TableRecord table = state.table(id);
-      if (table != null && table.isServerless()
+      if (table != null && table.isServerless() && !table.isView()
           && table.asServerless().storage().node() == batch.getNodeId()) {
         update.resize(identity(table), bytes);
       }
@@ -129,7 +130,11 @@ final class Accounting {
     if (tenant != null && budget(tenant).isExhausted()) {
       used.setFreeCost(options.prices().cost(Amounts.of(used.build(), 0, 0)));
     }
-    update.add(table, used.build(), atMs);
+    TableRecord source = ViewNames.isView(table.getName())
+        ? state.table(ViewNames.sourceOf(table.getName()))
+        : null;
+    update.add(source == null || source.tenant() != table.getTenant() ? table : identity(source),
+        used.build(), atMs);
   }
 
   void tableChanged(int id) {
@@ -233,7 +238,7 @@ final class Accounting {
   private void measure(Ledger.Update update, int id) {
     TableRecord table = state.table(id);
     StoredSize known = ledger.size(id);
-    if (table != null) {
+    if (table != null && !table.isView()) {
       update.resize(identity(table),
           table.isServerless()
               ? known.getBytes()

@@ -34,6 +34,8 @@ import io.pika.node.engine.Engine;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.spi.Leadership;
+import io.pika.node.history.ChangeFeed;
+import io.pika.node.history.ChangeSource;
 import io.pika.node.objectstore.GuardedObjectStore;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.objectstore.ObjectStores;
@@ -184,9 +186,29 @@ final class Roles implements AutoCloseable {
     if (isCompute() || profile.servicePort() != 0) {
       startServerless(node);
     }
+    if (profile.roles().contains(NodeRole.GATEWAY) || profile.roles().contains(NodeRole.DATA)) {
+      startChangeFeed(node);
+    }
     node.control().serveBackups(objects == null
         ? BackupCommands.NO_OBJECT_STORE
         : startBackups(node, guard(node, objects, GuardedObjectStore.Witness.NONE))::poll);
+  }
+
+  /** With its own connections, which open on first use, so that long polls do not use up the calls of a storage role. */
+  private void startChangeFeed(Node node) throws IOException {
+    ServiceChannels channels = new ServiceChannels(colocation.rpc(), node.topology(),
+        node.credentials()::secret, node.credentials().tls());
+    closers.add(channels::close);
+    WalClient wal = new WalClient(node.topology(), channels, TimeoutClock.system());
+    closers.add(wal::close);
+    ReadClient storage = new ReadClient(node.topology(), channels, settings.get(NodeSettings.REQUEST_TIMEOUT),
+        TimeoutClock.system());
+    ChangeFeed feed = new ChangeFeed(node.topology(),
+        new ChangeSource(wal.readingFrom(colocation.wal()), storage), node.credentials().secret(),
+        node.clock());
+    closers.add(feed::close);
+    metrics.add(feed);
+    node.server().serve(feed);
   }
 
   /** The storage server starts first, and shares its guard with the backup service. */

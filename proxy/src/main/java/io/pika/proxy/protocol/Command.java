@@ -10,6 +10,7 @@ import static io.pika.proxy.protocol.Flag.DENYOOM;
 import static io.pika.proxy.protocol.Flag.FAST;
 import static io.pika.proxy.protocol.Flag.LEADS;
 import static io.pika.proxy.protocol.Flag.LEVEL_2;
+import static io.pika.proxy.protocol.Flag.LEVEL_3;
 import static io.pika.proxy.protocol.Flag.LOADING;
 import static io.pika.proxy.protocol.Flag.LONG;
 import static io.pika.proxy.protocol.Flag.LONG_IF_LARGE;
@@ -463,6 +464,8 @@ public enum Command {
   // What only Pika has
   PKCONSISTENCY(ON_SESSION, PIKA, -1, is(NOSCRIPT, FAST, NO_MULTI, LEVEL_2)),
   PKCOST(ON_SESSION, PIKA, 1, is(NOSCRIPT, FAST, NO_MULTI, LEVEL_2)),
+  PKASOF(ON_SESSION, PIKA, -1, is(READS, NOSCRIPT, NO_MULTI, LEVEL_3)),
+  PKCHANGES(ON_SESSION, PIKA, -2, is(READS, NOSCRIPT, NO_MULTI, LEVEL_3)),
   PKSETEXAT(IN_SLOT, PIKA, 4, is(WRITES, DENYOOM), at(1, OW_UPDATE)),
   DELVX(IN_SLOT, PIKA, 3, is(WRITES, FAST), at(1, RW_DELETE)),
   HSCANX(IN_SLOT, PIKA, -3, is(READS), at(1, RO_ACCESS)),

@@ -88,7 +88,9 @@ public final class CommandSpec {
 
   /** The error below the feature level that the command needs, where the node that would run it may not know it. */
   public Reply.@Nullable Err refusalAt(int featureLevel) {
-    int needed = group.isModule() ? FeatureLevel.SAFEGUARDS : has(Flag.LEVEL_2) ? FeatureLevel.SERVERLESS : 0;
+    int needed = group.isModule() || has(Flag.LEVEL_3)
+        ? FeatureLevel.SAFEGUARDS
+        : has(Flag.LEVEL_2) ? FeatureLevel.SERVERLESS : 0;
     return featureLevel >= needed
         ? null
         : Reply.error("ERR '" + redisName + "' needs feature level " + needed

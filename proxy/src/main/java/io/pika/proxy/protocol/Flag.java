@@ -43,6 +43,8 @@ public enum Flag {
   LONG_IF_LARGE(""),
   /** Not shown: refused below feature level 2, where the node that would run it may not know it. */
   LEVEL_2(""),
+  /** Not shown: the same for feature level 3. */
+  LEVEL_3(""),
   /** Not shown: could hurt everybody. */
   DANGEROUS("", Category.DANGEROUS),
   /** Not shown: an administrator's command in the ACL sense only. */

@@ -13,7 +13,7 @@ public final class RequestUnits {
       .copyOf(Arrays.stream(Command.values()).filter(RequestUnits::writes).toList());
   private static final Set<Command> BILLED_ON_SESSION = EnumSet.of(Command.EXEC, Command.PUBLISH,
       Command.SPUBLISH, Command.PUBSUB,
-      Command.SCRIPT, Command.FUNCTION, Command.SCANDB, Command.BGSAVE, Command.SYNC);
+      Command.SCRIPT, Command.FUNCTION, Command.SCANDB, Command.BGSAVE, Command.SYNC, Command.PKCHANGES);
   private static final Set<Command> POPS = EnumSet.of(Command.LPOP, Command.RPOP, Command.LMPOP,
       Command.LMOVE, Command.RPOPLPUSH,
       Command.ZMPOP);

@@ -148,10 +148,12 @@ class HttpApiIT {
         RespConnection owner = cluster.gateway().connect()) {
       assertThat(https.send("GET /get/owner?_token=" + token + " HTTP/1.1\r\n\r\n").read().body())
           .contains("acme");
-      for (String path : List.of("/set/k/v", "/keys/*", "/scan/0", "/randomkey", "/flushall", "/publish/c/m",
+      for (String path : List.of("/set/k/v", "/keys/*", "/scan/0", "/pkchanges/0", "/randomkey", "/flushall",
+          "/publish/c/m",
           "/acl/users")) {
         assertThat(https.call(token, path, "")).as(path).startsWith("400 {'error':'NOPERM");
       }
+      assertThat(https.call(token, "/get/owner", "", "Pika-As-Of: 1s")).startsWith("400 {'error':'NOPERM");
       owner.call("AUTH", ownerToken("acme"));
       assertThat(owner.call("ACL", "RESTTOKEN", "browser", made.path("password").asString()).text())
           .isEqualTo(token);

@@ -29,9 +29,9 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ConnectionApi {
   /** A user who can make other users would outlast its own revocation. */
   private static final String READ_WRITE = "~* &* +@all -acl +acl|whoami";
-  /** It may be given to a browser, so it cannot list keys. */
+  /** It may be given to a browser, so it cannot list keys or read deleted values. */
   private static final String READ_ONLY = "%R~* &* +@read -keys -scan -randomkey -scanx -pkscanrange -pkrscanrange -slotsscan"
-      + " +eval_ro +evalsha_ro +fcall_ro +subscribe +psubscribe +multi +exec +discard +ping +echo +client|setinfo";
+      + " -pkasof -pkchanges +eval_ro +evalsha_ro +fcall_ro +subscribe +psubscribe +multi +exec +discard +ping +echo +client|setinfo";
 
   private final Passwords passwords;
 

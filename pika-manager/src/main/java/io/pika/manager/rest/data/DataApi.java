@@ -3,6 +3,7 @@ package io.pika.manager.rest.data;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeRole;
 import io.pika.core.rpc.CommandsAnswer;
@@ -26,6 +27,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.util.RawValue;
@@ -70,6 +72,12 @@ public final class DataApi {
       CommandsOrder order = parse(call.body(MAX_BODY_BYTES)).setTable(table.id())
           .setReadOnly(access == Access.READ)
           .setAddress(call.caller().address()).build();
+      if (!order.getAsOf().isEmpty()
+          && call.term().state().config().featureLevel() < FeatureLevel.SAFEGUARDS) {
+        // An older gateway would ignore the time.
+        throw ApiError.badRequest("invalid_field", "asOf needs feature level 3",
+            "run ./pika upgrade finalize");
+      }
       int gateway = gateway(call.term());
       audit(call, table, order);
       answer(call, call.term().orders().question(gateway, Order.newBuilder().setCommands(order), TIMEOUT));
@@ -81,7 +89,8 @@ public final class DataApi {
   private static CommandsOrder.Builder parse(JsonFields body) {
     List<List<String>> commands = body.listsOfTexts("commands");
     CommandsOrder.Builder order = CommandsOrder.newBuilder().setBase64(body.flag("base64", false))
-        .setTransaction(body.flag("transaction", false));
+        .setTransaction(body.flag("transaction", false))
+        .setAsOf(Objects.requireNonNullElse(body.optionalText("asOf"), ""));
     body.end();
     if (commands.isEmpty() || commands.size() > MAX_COMMANDS || commands.stream().anyMatch(List::isEmpty)) {
       throw ApiError.badRequest("invalid_field",

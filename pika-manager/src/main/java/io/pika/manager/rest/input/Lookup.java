@@ -48,7 +48,7 @@ public final class Lookup {
     TableRecord table = digits
         ? term.state().table(Integer.parseInt(nameOrId))
         : term.state().table(nameOrId);
-    if (table == null) {
+    if (table == null || table.isView()) {
       throw tableNotFound(nameOrId);
     }
     return table;

@@ -117,7 +117,7 @@ final class LivePicture {
     newestJob = Math.max(1, newest);
     for (long id : shown) {
       JobRecord job = term.state().job(id);
-      if (job != null) {
+      if (job != null && !job.isHidden()) {
         add(events, "job", id, Views.job(term, job));
       }
       if (!now.contains(id)) {
@@ -144,7 +144,7 @@ final class LivePicture {
     version = now;
     for (int id : shown) {
       TableRecord table = term.state().table(id);
-      if (table != null) {
+      if (table != null && !table.isView()) {
         add(events, "table", id, Views.wholeTable(term, table));
       }
     }

@@ -45,6 +45,8 @@ public final class ManagerMetrics {
     Gauge.builder("pika_manager_leading", () -> terms.get() == null ? 0 : 1)
         .description("1 while this manager leads").register(registry);
     gauge("pika_tables", "Tables, including those being dropped", term -> term.state().tables().size());
+    gauge("pika_history_views", "Hidden branches that serve PKASOF",
+        term -> term.state().tables().values().stream().filter(TableRecord::isView).count());
     gauge("pika_tenants", "Tenants, without the default one", term -> term.state().tenants().size());
     gauge("pika_metadata_used_bytes",
         "Estimated heap of tables, users, functions, tenants, tokens and accounts",

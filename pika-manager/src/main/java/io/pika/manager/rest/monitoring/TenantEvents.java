@@ -46,7 +46,7 @@ final class TenantEvents {
     List<Item> items = new ArrayList<>(List.of(new Item("alert", 0, history.alerts(views))));
     views.jobs().limit(LivePicture.NEW_JOBS).toList().reversed()
         .forEach(job -> items.add(new Item("job", job.id(), views.job(job))));
-    views.term().state().tablesOf(views.caller().tenant())
+    views.term().state().tablesOf(views.caller().tenant()).stream().filter(table -> !table.isView())
         .forEach(table -> items.add(new Item("table", table.id(), views.wholeTable(table))));
     return items;
   }

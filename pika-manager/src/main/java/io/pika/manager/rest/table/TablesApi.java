@@ -97,7 +97,7 @@ public final class TablesApi {
       if (wanted != TableState.DROPPING && !table.name().startsWith(prefix) || page.size() > limit) {
         break;
       }
-      if ((wanted == null || table.state() == wanted) && table.name().startsWith(prefix)) {
+      if ((wanted == null || table.state() == wanted) && table.name().startsWith(prefix) && !table.isView()) {
         page.add(table);
       }
     }
@@ -116,7 +116,8 @@ public final class TablesApi {
     TableState wanted = state(call.query("state"));
     Stream<TableRecord> tables = call.term().state().tablesOf(tenant.id()).stream()
         .filter(table -> wanted == null ? table.state() != TableState.DROPPING : table.state() == wanted)
-        .filter(table -> table.name().startsWith(prefix) && table.name().compareTo(after) > 0)
+        .filter(
+            table -> !table.isView() && table.name().startsWith(prefix) && table.name().compareTo(after) > 0)
         .sorted(Comparator.comparing(TableRecord::name));
     if (isBusiestFirst(call)) {
       Map<Integer, Activity> busy = call.term().reports().activities().tables();
@@ -153,7 +154,8 @@ public final class TablesApi {
     Stream<TableRecord> others = state.tablesByName().values().stream()
         .filter(table -> !activities.containsKey(table.id()));
     call.answer(200,
-        Map.of("tables", Stream.concat(used, others).limit(limit).map(CallerViews.of(call)::table).toList()));
+        Map.of("tables", Stream.concat(used, others).filter(table -> !table.isView()).limit(limit)
+            .map(CallerViews.of(call)::table).toList()));
   }
 
   private void create(Call call) throws InterruptedException {

@@ -87,7 +87,7 @@ public record CallerViews(Term term, Caller caller) {
   }
 
   public boolean isVisible(JobRecord job) {
-    return caller.maySee(job.origin().owner().tenant());
+    return !job.isHidden() && caller.maySee(job.origin().owner().tenant());
   }
 
   public long jobId(JobRecord job) {

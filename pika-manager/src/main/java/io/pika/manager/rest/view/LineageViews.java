@@ -48,8 +48,8 @@ public final class LineageViews {
     Set<Integer> ids = new HashSet<>(Set.of(rootId));
     for (int found = 0; found < ids.size();) {
       found = ids.size();
-      for (TableRecord table : state.tablesOf(member.tenant())) {
-        if (table.state() != TableState.DROPPING && ids.contains(parentId(table)) && ids.add(table.id())) {
+      for (TableRecord table : TenantTables.live(state, member.tenant())) {
+        if (ids.contains(parentId(table)) && ids.add(table.id())) {
           tables.add(node(views, table));
         }
       }

@@ -49,6 +49,8 @@ public record JobRecord(long id, JobKind kind, int subject, String name, JobStat
   public record Origin(String by, String requestId, String fingerprint, Owner owner) {
     public static final Origin MANAGER = new Origin("manager", "", "");
     private static final String BECAUSE = "because ";
+    /** Only this origin can create a view. */
+    public static final Origin VIEW = because("a client has sent PKASOF");
 
     /** For a job that the manager starts by itself. Nobody repeats it, so the reason takes the place of the fingerprint. */
     public static Origin because(String reason) {
@@ -69,6 +71,11 @@ public record JobRecord(long id, JobKind kind, int subject, String name, JobStat
   /** The tenant that may see a job, with its numbers for the job and for the job's table (-1 if there is none). */
   public record Owner(int tenant, long number, int database) {
     public static final Owner OPERATOR = new Owner(Tenant.DEFAULT_ID, 0, 0);
+  }
+
+  /** The jobs that create and drop views are shown and kept only if they fail. */
+  public boolean isHidden() {
+    return status != JobStatus.FAILED && origin.reason().equals(Origin.VIEW.reason());
   }
 
   /** The tenant of the job's table, or else of its author. Jobs that place data on nodes concern operators only. */

@@ -180,6 +180,10 @@ final class JobSteps {
 
   /** A job that is over; the oldest ones make room for it. */
   static List<Change> over(StateView state, JobRecord job) {
+    if (job.isHidden()) {
+      // Views come and go all the time, and would push other jobs out of the history.
+      return new ArrayList<>(List.of(new Change.JobGone(job.id())));
+    }
     List<Change> changes = new ArrayList<>(List.of(new Change.JobPut(job)));
     state.surplusJobs().forEach(surplus -> changes.add(new Change.JobGone(surplus.id())));
     return changes;

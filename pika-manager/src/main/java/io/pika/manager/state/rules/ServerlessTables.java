@@ -66,7 +66,7 @@ public final class ServerlessTables {
     if (state.config().featureLevel() < FeatureLevel.SERVERLESS) {
       return FeatureLevels.notFinalized("serverless tables");
     }
-    if (!Names.isQualifiedName(create.name())) {
+    if (!Names.isQualifiedName(create.name()) && !create.origin().equals(JobRecord.Origin.VIEW)) {
       return Decider.invalidName(create.name());
     }
     if (create.slots() < 1 || create.slots() > Serverless.MAX_SLOTS) {

@@ -33,9 +33,10 @@ public final class TenantTables {
 
   private TenantTables() {}
 
-  /** The tables that count against the quota: all but those being dropped. */
+  /** The tables that count against the quota: all but views and those being dropped. */
   public static List<TableRecord> live(StateView state, int tenant) {
-    return state.tablesOf(tenant).stream().filter(table -> table.state() != TableState.DROPPING).toList();
+    return state.tablesOf(tenant).stream()
+        .filter(table -> table.state() != TableState.DROPPING && !table.isView()).toList();
   }
 
   /** Completes or refuses a decision that creates a table. For {@code inherited}, see {@link Request.RestoreTable}. */
@@ -74,6 +75,9 @@ public final class TenantTables {
       return Refusal.invalid("cross_tenant", "a branch must belong to the tenant of its source",
           "restore a backup to copy a table to another tenant");
     }
+    if (table.isView()) {
+      return ViewLimits.refusal(state, tenant.id(), Objects.requireNonNull(lineage).sourceId());
+    }
     // A recovery brings back what the tenant had, even if its quota was lowered below that.
     int quota = lineage != null && lineage.kind() == Lineage.Kind.RECOVERY ? 0 : tenant.limits().tables();
     return quota != 0 && live(state, tenant.id()).size() >= quota
@@ -102,6 +106,9 @@ public final class TenantTables {
     if (tenant.id() == Tenant.DEFAULT_ID) {
       return List.of(put(table.with(table.details().with(initialCompute(state, table))),
           new Tenancy(Tenant.DEFAULT_ID, 0, inherited.limits())));
+    }
+    if (table.isView()) {
+      return List.of(put(table, new Tenancy(tenant.id(), ViewLimits.databaseOf(table), inherited.limits())));
     }
     int wanted = inherited.database();
     boolean free = wanted >= Tenant.DATABASES

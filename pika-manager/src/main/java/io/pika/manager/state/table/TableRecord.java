@@ -13,6 +13,7 @@ import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.model.Tenancy;
 import io.pika.core.model.Tenant;
+import io.pika.core.model.ViewNames;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -258,6 +259,9 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
   public boolean needsDescriptor() {
     return isServerless() && state == TableState.READY && details.unpublishedVersion() != 0;
   }
+
+  /** A hidden branch for PKASOF. */
+  public boolean isView() { return ViewNames.isView(name); }
 
   /** Of the last change; 0: there never was one. */
   public long attachedVersion(AttachmentKind kind) {

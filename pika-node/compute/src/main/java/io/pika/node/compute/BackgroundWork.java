@@ -1,6 +1,8 @@
 package io.pika.node.compute;
 
 import io.pika.core.model.Serverless;
+import io.pika.core.model.Table;
+import io.pika.core.model.ViewNames;
 import io.pika.node.engine.background.BigKeySearch;
 import io.pika.node.engine.background.Expirer;
 import io.pika.node.engine.background.ReplySweeper;
@@ -85,7 +87,7 @@ final class BackgroundWork implements AutoCloseable {
       try {
         Thread.sleep(PREWARM_DELAY);
         parts.store().findDue(id);
-        if (table.prewarm()) {
+        if (!isView() && table.prewarm()) {
           fullyCached.add(id);
           bigKeys.leadersChanged();
         }
@@ -94,6 +96,12 @@ final class BackgroundWork implements AutoCloseable {
       } catch (InterruptedException stopping) {
         Thread.currentThread().interrupt();
       }
+    }
+
+    /** A view mostly serves a few reads, which prewarming would only delay. */
+    private boolean isView() {
+      Table found = parts.topology().table(id);
+      return found != null && ViewNames.isView(found.name());
     }
 
     @Override

@@ -214,8 +214,8 @@ final class Selector {
     return allKeys || anyWithinBudget(keys, pattern -> pattern.admitsAllWith(prefix, access, budget));
   }
 
-  private boolean admitsKey(byte[] key, KeyAccess access, IntConsumer budget) {
-    return anyWithinBudget(keys, pattern -> pattern.admits(key, access, budget));
+  boolean admitsKey(byte[] key, KeyAccess access, IntConsumer budget) {
+    return allKeys || anyWithinBudget(keys, pattern -> pattern.admits(key, access, budget));
   }
 
   private boolean mayRun(Request request, Command command, @Nullable SubCommand subCommand) {

@@ -1,5 +1,7 @@
 package io.pika.node.acl;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.StoredUser;
 import io.pika.node.acl.UserFlags.Sanitizing;
@@ -12,6 +14,7 @@ import io.pika.proxy.protocol.SubCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -155,6 +158,17 @@ public final class User {
     return command != null
         && selectors.stream().anyMatch(selector -> selector.admitsKeysWith(prefix, access, budget)
             && selector.denial(request, command, request.subCommand(), budget) == null);
+  }
+
+  /** The keys that a request without key arguments may show. For a worker thread, because each key has a budget of its own. */
+  public Predicate<byte[]> readableBy(Request request) {
+    Command command = requireNonNull(request.command());
+    var allowing = selectors.stream()
+        .filter(selector -> selector.denial(request, command, null, PatternBudgets.free()) == null).toList();
+    return key -> {
+      IntConsumer budget = PatternBudgets.ofDefaultTenant();
+      return allowing.stream().anyMatch(selector -> selector.admitsKey(key, KeyAccess.RO_ACCESS, budget));
+    };
   }
 
   /** Every command, on every key and channel. */

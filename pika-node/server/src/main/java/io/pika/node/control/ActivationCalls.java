@@ -2,6 +2,8 @@ package io.pika.node.control;
 
 import io.pika.core.rpc.ComputeReport;
 import io.pika.core.rpc.CreateDatabaseRequest;
+import io.pika.core.rpc.OpenViewReply;
+import io.pika.core.rpc.OpenViewRequest;
 import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.StoredBytesReply;
 import io.pika.core.rpc.StoredBytesRequest;
@@ -41,6 +43,13 @@ public final class ActivationCalls implements ManagerDatabases {
         SwapDatabasesRequest.newBuilder().setClusterId(self.clusterId()).setNodeId(self.nodeId())
             .setSeen(seen.get()).setTenant(tenant).setFirst(first).setSecond(second).setRequestId(requestId)
             .build()));
+  }
+
+  @Override
+  public CompletableFuture<OpenViewReply> openView(int table, long atMs) {
+    return start(self -> manager
+        .openView(OpenViewRequest.newBuilder().setClusterId(self.clusterId()).setNodeId(self.nodeId())
+            .setSeen(seen.get()).setTable(table).setAtMs(atMs).build()));
   }
 
   @Override

@@ -27,6 +27,8 @@ import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.KeyServiceGrpc;
 import io.pika.core.rpc.NodeDirectoryGrpc;
 import io.pika.core.rpc.NodeWord;
+import io.pika.core.rpc.OpenViewReply;
+import io.pika.core.rpc.OpenViewRequest;
 import io.pika.core.rpc.Order;
 import io.pika.core.rpc.RegisterReply;
 import io.pika.core.rpc.RegisterRequest;
@@ -177,6 +179,10 @@ public final class ManagerClient implements AutoCloseable {
 
   WakeTableReply wake(WakeTableRequest request) throws ManagerRefusal, ManagerUnreachable {
     return call(channel -> stub(channel).wakeTable(request));
+  }
+
+  OpenViewReply openView(OpenViewRequest request) throws ManagerRefusal, ManagerUnreachable {
+    return call(channel -> stub(channel).openView(request));
   }
 
   SwapDatabasesReply swapDatabases(SwapDatabasesRequest request) throws ManagerRefusal, ManagerUnreachable {

@@ -1,5 +1,6 @@
 package io.pika.node.control;
 
+import io.pika.core.rpc.OpenViewReply;
 import io.pika.core.rpc.StoredBytesReply;
 import io.pika.core.rpc.SwapDatabasesReply;
 import java.util.List;
@@ -17,6 +18,12 @@ public interface ManagerDatabases {
   default CompletableFuture<SwapDatabasesReply> swap(int tenant, int first, int second, String requestId) {
     return CompletableFuture
         .completedFuture(SwapDatabasesReply.newBuilder().setRefusal("this node has no manager").build());
+  }
+
+  /** Creates the view of a table at a time, or renews its lease. */
+  default CompletableFuture<OpenViewReply> openView(int table, long atMs) {
+    return CompletableFuture
+        .completedFuture(OpenViewReply.newBuilder().setRefusal("this node has no manager").build());
   }
 
   /** The last measured sizes of these tables. */

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.node.gateway.ClientGate;
 import io.pika.node.gateway.region.Relays;
+import io.pika.node.history.ViewLeases;
 import io.pika.node.notification.pubsub.Subscriptions;
 import io.pika.node.server.auth.AclLog;
 import io.pika.node.server.auth.CommandChecks;
@@ -14,10 +15,12 @@ import io.pika.node.server.auth.ConnectionQuotas;
 import io.pika.node.server.auth.Databases;
 import io.pika.node.server.auth.LoginChecks;
 import io.pika.node.server.auth.PasswordChecks;
+import io.pika.node.server.auth.PastAccess;
 import io.pika.node.server.auth.TableAccess;
 import io.pika.node.server.auth.TableUsers;
 import io.pika.node.server.connection.ClientConnections;
 import io.pika.node.server.connection.ConnectionGuard;
+import io.pika.node.server.handler.HistoryCommands;
 import io.pika.node.server.handler.LoginCommands;
 import io.pika.node.server.handler.RegionLogins;
 import io.pika.node.server.handler.SessionMoves;
@@ -37,6 +40,7 @@ final class ClientAccess implements MeterBinder {
   final Relays relays;
   final ProxyProtocol balancers;
   final Databases databases;
+  final HistoryCommands history;
   private final ConnectionGuard guard;
   private final PasswordChecks passwords;
   private final SessionMoves moves;
@@ -64,8 +68,11 @@ final class ClientAccess implements MeterBinder {
       log.denied(session, request, denial);
     };
     databases = new Databases(tables, quotas, parts.databases(), parts.wakeTimeout(), clock);
+    PastAccess past = new PastAccess(tables,
+        new ViewLeases(parts.topology(), parts.databases(), parts.wakeTimeout()));
     checks = new CommandChecks(tables, users, denials, new ClientGate(parts.self(), parts.topology()),
-        databases);
+        databases, past);
+    history = new HistoryCommands(past, checks, users, parts.clock());
   }
 
   @Override

@@ -24,6 +24,7 @@ import io.pika.node.engine.executor.Workers;
 import io.pika.node.gateway.ExpiryEventWakes;
 import io.pika.node.gateway.GatewayMetrics;
 import io.pika.node.gateway.discovery.ClusterView;
+import io.pika.node.history.ChangeFeed;
 import io.pika.node.idle.TableActivity;
 import io.pika.node.isolation.WorkerShares;
 import io.pika.node.notification.event.CountedReads;
@@ -346,7 +347,11 @@ public final class NodeServer implements AutoCloseable {
         .on(Command.BGSAVE, saves::bgsave).on(Command.LASTSAVE, saves::lastsave)
         .on(Command.SLOWLOG, new SlowLogCommands(slowLog)::run)
         .on(Command.SCRIPT, scripting::script).on(Command.FUNCTION, scripting::function);
-    return new PubSubCommands(pubSub).bind(dispatcher);
+    return new PubSubCommands(pubSub).bind(admission.history.bind(dispatcher));
+  }
+
+  public void serve(ChangeFeed changes) {
+    admission.history.serve(changes);
   }
 
   /** From now on clients that want to may read what this node has of other nodes' slots. */

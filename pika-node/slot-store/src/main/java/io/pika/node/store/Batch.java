@@ -524,13 +524,7 @@ public final class Batch {
 
   /** The running command writes elements of a collection. */
   void touch(long collection) {
-    SlotView view = running();
-    if (new SlotIndexes(this, view).touch(collection)) {
-      view.state().touch(collection);
-    }
-    if (view.changes != null) {
-      view.changes.changed(collection);
-    }
+    new DerivedWrites(this, running()).touch(collection);
   }
 
   HeavyKeys heavyKeys() {

@@ -57,8 +57,8 @@ final class ExpiryPass {
     long keysBefore = slot.keys();
     next = Math.min(next, expireAll(due, strays));
     slot.clearExpirySchedule();
-    if (due.stream().anyMatch(SlotIndexes::isBackfill)) {
-      new SlotIndexes(batch, view).backfill();
+    if (due.stream().anyMatch(DerivedWrites::isBackfill)) {
+      new DerivedWrites(batch, view).backfill();
     }
     if (strays != null && !deleteStrays(strays)) {
       next = view.nowMs();
@@ -71,7 +71,7 @@ final class ExpiryPass {
   }
 
   private boolean isFull(int deletes) {
-    return new SlotIndexes(batch, view).deletesPerRecord(deletes + 1) <= deletes;
+    return new DerivedWrites(batch, view).deletesPerRecord(deletes + 1) <= deletes;
   }
 
   /** Keys that miss stay due. If all do, their data is fetched together. */

@@ -114,12 +114,12 @@ public final class InternalKeys {
 
   /** How many keys a bulk delete may take into one record: fewer than usual if the slot has search indexes. */
   public int deletesPerRecord(int usual) {
-    return new SlotIndexes(batch, view).deletesPerRecord(usual);
+    return new DerivedWrites(batch, view).deletesPerRecord(usual);
   }
 
   /** Runs a step of the search indexes' backfill. The expirer runs the others. */
   public void backfillIndexes() {
-    new SlotIndexes(batch, view).backfill();
+    new DerivedWrites(batch, view).backfill();
   }
 
   /** Tells the slot's own keys from orphaned ones. Empty if it has no orphans. */

@@ -107,10 +107,10 @@ final class SlotKeys {
 
   /** Deletes the search indexes too, as Redis does. */
   void clear() {
-    if (slot.keys() == 0 && !new SlotIndexes(batch, view).exist()) {
+    if (slot.keys() == 0 && !new DerivedWrites(batch, view).hasIndexes()) {
       return;
     }
-    new SlotIndexes(batch, view).catalogChanged();
+    new DerivedWrites(batch, view).catalogChanged();
     slot.reads().forgetAll();
     if (batch.mayMiss() || new InternalKeys(batch, slot.table(), slot.slot()).hasTransactionRows()) {
       batch.deleteRange(slot, Layout.DATA_FROM, Layout.INTERNAL_FROM);

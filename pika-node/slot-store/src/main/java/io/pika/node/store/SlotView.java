@@ -25,6 +25,7 @@ import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.WatchLog;
 import io.pika.node.store.undo.ChangedKeys;
 import io.pika.node.store.undo.CounterUndo;
+import io.pika.node.store.undo.ElementWrites;
 import io.pika.node.store.undo.SlotChanges;
 import io.pika.node.store.watch.SlotWatches;
 import java.util.Arrays;
@@ -62,6 +63,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   private @Nullable OpenCollections collections;
   /** Null until a command uses a document that may be indexed. */
   @Nullable ChangedKeys documents;
+  final ElementWrites elementWrites = new ElementWrites();
   /** See {@link #isRewrittenTooOften}. */
   private @Nullable Set<Long> rewritten;
   /** The epoch at which {@link StringsInPlace} may work here. */
@@ -152,10 +154,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   /** Decodes an entry, and makes the elements in it available. */
   Entry open(byte[] key, byte[] entry) {
-    ChangedKeys tracked = entry[0] == Entry.HASH ? documentsIfIndexed(entry) : null;
-    if (tracked != null) {
-      tracked.found(key, entry);
-    }
+    new DerivedWrites(batch, this).open(key, entry);
     if (Layout.isPacked(entry)) {
       collections().open(key, entry);
     }
@@ -177,7 +176,8 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     return collections != null && Layout.isCollection(entry) ? opened(Layout.collectionOf(entry)) : null;
   }
 
-  private @Nullable ChangedKeys documentsIfIndexed(byte @Nullable [] entry) {
+  @Nullable
+  ChangedKeys documentsIfIndexed(byte @Nullable [] entry) {
     if (entry == null || (entry[0] != Entry.HASH && entry[0] != Entry.JSON)
         || !slot.mayBeIndexed(batch.epoch)) {
       return null;
@@ -194,12 +194,9 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     }
   }
 
-  /** Updates the search indexes, and writes and closes the open collections, at a savepoint or at the end of a command. */
+  /** Adds the derived writes, and writes and closes the open collections, at a savepoint or at the end of a command. */
   void flushCollections() {
-    if (documents != null) {
-      new SlotIndexes(batch, this).update(documents.take());
-      documents = null;
-    }
+    new DerivedWrites(batch, this).flush();
     if (collections != null) {
       collections.flush();
       closeCollections();
@@ -323,6 +320,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   void write(byte[] key, HashedKey metaKey, byte @Nullable [] before, byte[] after) {
     reindex(key, before);
     reindex(key, after);
+    elementWrites.entryWritten(after);
     changeExpiry(key, Layout.expiryField(before, 0), after);
     if (Layout.hasCleanup(after) || before != null && Layout.hasCleanup(before)) {
       Cleanups.relist(batch, this, key, before, after);
@@ -550,6 +548,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   /** What was read is not to be trusted after effects were taken back. */
   void forgetRead() {
+    elementWrites.take();
     documents = null;
     closeCollections();
     lastKey = null;

@@ -8,6 +8,7 @@ import io.pika.core.topology.Topology;
 import io.pika.node.service.ServiceChannels;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads;
+import io.pika.node.storage.format.ChangeRows;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -69,6 +70,19 @@ public final class ReadClient implements TableReads.Source {
     try (ReadRouter router = router(table)) {
       return ByteBuffer
           .wrap(Objects.requireNonNull(router.read(header, List.of()).rows().getFirst()).value());
+    }
+  }
+
+  /** The {@link ChangeRows} of the first changes before a committed record boundary. */
+  public List<TableReads.Row> changes(int table, ChangeRows.Start start, long end, TableReads.Limits limits)
+      throws StorageException {
+    ReadHeader header = ReadHeader.newBuilder().setOperation(ReadOperation.READ_CHANGES).setTable(table)
+        .setWalOffset(end)
+        .setMaxEntries(limits.maxEntries()).setEnoughBytes(limits.enoughBytes())
+        .setMaxValueBytes(limits.maxValueBytes()).build();
+    try (ReadRouter router = router(table)) {
+      return router.read(header, List.of(ChangeRows.encode(start))).rows().stream()
+          .map(Objects::requireNonNull).toList();
     }
   }
 

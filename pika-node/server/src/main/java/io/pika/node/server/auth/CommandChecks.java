@@ -1,5 +1,7 @@
 package io.pika.node.server.auth;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pika.core.model.Table;
 import io.pika.node.acl.Denial;
 import io.pika.node.acl.SortRights;
@@ -55,6 +57,7 @@ public final class CommandChecks {
   private final Denials denials;
   private final ClientGate gate;
   private final Databases databases;
+  private final PastAccess past;
 
   /** Is told what was refused to users. */
   public interface Denials {
@@ -62,7 +65,8 @@ public final class CommandChecks {
   }
 
   public CommandChecks(TableAccess access, TableUsers users, Denials denials, ClientGate gate,
-      Databases databases) {
+      Databases databases, PastAccess past) {
+    this.past = past;
     this.access = access;
     this.users = users;
     this.denials = denials;
@@ -76,7 +80,7 @@ public final class CommandChecks {
 
   /** The session's table, if nothing but an ACL rule would refuse or queue a command on one key; else null. */
   public @Nullable Table tableIfUnchecked(Session session) {
-    boolean isPlain = session.queue() == null && !session.isSubscriber();
+    boolean isPlain = session.queue() == null && !session.isSubscriber() && session.past() == null;
     Table table = isPlain && gate.isOpen() && admits(session) ? access.find(session.table()) : null;
     return table == null || session.hasLost(table) ? null : table;
   }
@@ -118,13 +122,15 @@ public final class CommandChecks {
     refusal = refusal == null ? subscriber(session, command, row) : refusal;
     refusal = refusal == null ? served(row) : refusal;
     refusal = refusal == null ? opened(session, request, command) : refusal;
+    refusal = refusal == null ? past.refusal(session, command, row) : refusal;
     return refusal == null ? maySort(session, request) : refusal;
   }
 
-  /** Whether a request that has passed the checks must be offered again, because its database is being created. */
+  /** Whether a request that has passed the checks must be offered again, because its database or view is being created. */
   public boolean awaitsDatabase(Session session, Request request) {
-    return session.table() == Session.NO_TABLE && session.opensDatabases()
-        && Databases.needsTable(session, request);
+    return (session.table() == Session.NO_TABLE && session.opensDatabases()
+        && Databases.needsTable(session, request))
+        || PastAccess.awaitsView(session, requireNonNull(request.command()));
   }
 
   private Reply.@Nullable Err opened(Session session, Request request, Command command) {

@@ -3,6 +3,7 @@ package io.pika.node.server.auth;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.model.Tenant;
+import io.pika.core.model.ViewNames;
 import io.pika.core.topology.Topology;
 import io.pika.node.server.session.Session;
 import io.pika.proxy.protocol.Reply;
@@ -114,14 +115,14 @@ public final class TableAccess {
     return session.isTrusted() || (session.isLoopback() && !requirePassword);
   }
 
-  /** A table that is being dropped is not there any more. */
+  /** A table that is being dropped is not there any more, and a view never is. */
   public @Nullable Table find(int id) {
-    return notDropping(topology.table(id));
+    return visible(topology.table(id));
   }
 
   /** A table of the default tenant: by name, or by index where there is no such name. */
   public @Nullable Table find(String nameOrIndex) {
-    Table named = notDropping(topology.table(nameOrIndex));
+    Table named = visible(topology.table(nameOrIndex));
     Table table = named != null ? named : database(Tenant.DEFAULT_ID, number(nameOrIndex));
     return table != null && table.tenant() == Tenant.DEFAULT_ID ? table : null;
   }
@@ -130,12 +131,12 @@ public final class TableAccess {
     int number = number(nameOrNumber);
     Table table = number >= 0
         ? database(tenant.id(), number)
-        : notDropping(topology.table(tenant.name() + "/" + nameOrNumber));
+        : visible(topology.table(tenant.name() + "/" + nameOrNumber));
     return table != null && table.tenant() == tenant.id() ? table : null;
   }
 
   public @Nullable Table database(int tenant, int number) {
-    return notDropping(topology.database(tenant, number));
+    return visible(topology.database(tenant, number));
   }
 
   /** The tenant's numbered databases that exist, in order. */
@@ -196,8 +197,10 @@ public final class TableAccess {
     return (index == 0 && zero != null ? zero.database() : index) == session.database();
   }
 
-  private static @Nullable Table notDropping(@Nullable Table table) {
-    return table == null || table.state() == TableState.DROPPING ? null : table;
+  private static @Nullable Table visible(@Nullable Table table) {
+    return table == null || table.state() == TableState.DROPPING || ViewNames.isView(table.name())
+        ? null
+        : table;
   }
 
   public int featureLevel() {

@@ -36,8 +36,22 @@ public final class BlockedClient implements ReplySink {
     this.pending = pending;
   }
 
+  /** For a command that waits on its session. The result takes the reply. On the event loop. */
+  public static ReplySink waitingFor(ClientConnection connection, PendingReply pending, Waits.Handle wait,
+      long timeoutMs) {
+    BlockedClient client = new BlockedClient(connection, pending);
+    pending.markBlocking();
+    connection.waiting(client);
+    client.begin(wait, timeoutMs);
+    if (connection.hasHungUp()) {
+      client.end(End.AS_TIMEOUT);
+    }
+    return reply -> connection
+        .onLoop(() -> client.finish(client.insteadOfNothing == null ? reply : client.insteadOfNothing));
+  }
+
   /** On the event loop. @param timeoutMs 0: for ever */
-  void begin(Waits.Wait begun, long timeoutMs) {
+  void begin(Waits.Handle begun, long timeoutMs) {
     wait = begun;
     if (!over && timeoutMs > 0) {
       timeout = connection.channel().eventLoop().schedule(this::expire, timeoutMs, TimeUnit.MILLISECONDS);

@@ -547,10 +547,10 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     cut();
   }
 
-  /** The session's table, the same for a command and for all of a batch; null: there is none any more. */
+  /** The session's table or its view of the past, the same for a command and for all of a batch; null: there is none any more. */
   public @Nullable Table table() {
-    if (batchTable == null || batchTable.id() != session.table()) {
-      batchTable = topology.table(session.table());
+    if (batchTable == null || batchTable.id() != session.routedTable()) {
+      batchTable = topology.table(session.routedTable());
     }
     return batchTable;
   }

@@ -43,7 +43,7 @@ public final class Dispatcher {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
   /** They change what later commands mean: nothing may be under way when they run, nothing overtakes them. */
   private static final Set<Command> BARRIERS = EnumSet.of(Command.AUTH, Command.HELLO, Command.SELECT,
-      Command.RESET);
+      Command.RESET, Command.PKASOF);
   /** Run alone, see {@code PubSubCommands}. */
   private static final Set<Command> SUBSCRIBING = EnumSet.of(Command.SUBSCRIBE, Command.UNSUBSCRIBE,
       Command.PSUBSCRIBE, Command.PUNSUBSCRIBE, Command.SSUBSCRIBE, Command.SUNSUBSCRIBE);
@@ -261,7 +261,7 @@ public final class Dispatcher {
     boolean overSlots = Router.isBarrier(command) || command == Command.INFO
         || Router.isOverSeveralSlots(connection.table(), request);
     boolean alone = BARRIERS.contains(command) || SUBSCRIBING.contains(command) || command == Command.WAIT
-        || command == Command.WAITAOF || command == Command.PKCOST
+        || command == Command.WAITAOF || command == Command.PKCOST || command == Command.PKCHANGES
         || command == Command.CONFIG || OtherDatabase.isNamedBy(request)
         || BlockingDispatcher.mayWait(request) || Observers.starts(request);
     boolean mayCrossSlots = !alone && transactions.mayCrossSlots(connection, request);
@@ -286,7 +286,9 @@ public final class Dispatcher {
     }
     boolean waits = alone || Transactions.isAlone(session, command);
     connection.session().ran(command, request.subCommand());
-    Request taken = BlockingDispatcher.mayWait(request) ? detach(request) : request;
+    Request taken = BlockingDispatcher.mayWait(request) || command == Command.PKCHANGES
+        ? detach(request)
+        : request;
     PendingReply reply = connection.expectReply(taken).prepaid(meter.takePrepaid());
     if (mayCrossSlots) {
       setBarrier(connection);
@@ -305,7 +307,7 @@ public final class Dispatcher {
     if (command == Command.QUIT) {
       return Next.CLOSE;
     }
-    if (PLAIN.contains(command) && !observed
+    if (PLAIN.contains(command) && !observed && session.past() == null
         && !pauses.holds(session.table(), true)) {
       return Next.FOLLOW;
     }

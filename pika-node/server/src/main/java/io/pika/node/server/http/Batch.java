@@ -52,6 +52,18 @@ record Batch(Kind kind, List<Request> commands) {
     });
   }
 
+  /** The same at a time of the past. Afterwards the connection may still be there. */
+  void runAsOf(String time, RespClient client, Function<Request, @Nullable String> refusal,
+      Consumer<Replies> done) {
+    client.call(List.of(Request.of("PKASOF", time)), entered -> {
+      if (Resp.isError(entered.getFirst())) {
+        done.accept(Replies.of(entered.getFirst()));
+      } else {
+        run(client, refusal, done);
+      }
+    });
+  }
+
   /** MULTI goes ahead alone: after its refusal, the commands would run one by one. */
   private void runTransaction(RespClient client, Consumer<Replies> done) {
     client.call(List.of(Request.of("MULTI")), begun -> {

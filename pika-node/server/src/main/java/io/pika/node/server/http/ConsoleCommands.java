@@ -109,12 +109,18 @@ public final class ConsoleCommands implements AutoCloseable {
       if (refusal != null) {
         answer.complete(failure(refusal.text()));
       } else if (!answer.isDone()) {
-        new Batch(order.getTransaction() ? Batch.Kind.TRANSACTION : Batch.Kind.PIPELINE,
+        Batch batch = new Batch(order.getTransaction() ? Batch.Kind.TRANSACTION : Batch.Kind.PIPELINE,
             order.getCommandsList().stream().map(command -> Request
                 .of(command.getArgumentsList().stream().map(ByteString::toByteArray).toArray(byte[][]::new)))
-                .toList())
-            .run(resp, order.getReadOnly() ? StatelessCommands::refusalOfQuery : StatelessCommands::refusal,
-                this::finish);
+                .toList());
+        Function<Request, @Nullable String> check = order.getReadOnly()
+            ? StatelessCommands::refusalOfQuery
+            : StatelessCommands::refusal;
+        if (order.getAsOf().isEmpty()) {
+          batch.run(resp, check, this::finish);
+        } else {
+          batch.runAsOf(order.getAsOf(), resp, check, this::finish);
+        }
       }
     }
 

@@ -26,6 +26,7 @@ final class Exchange {
   private static final AsciiString ENCODING = AsciiString.cached("upstash-encoding");
   private static final AsciiString RESPONSE_FORMAT = AsciiString.cached("upstash-response-format");
   private static final AsciiString IDEMPOTENCY_KEY = AsciiString.cached("idempotency-key");
+  private static final AsciiString AS_OF = AsciiString.cached("pika-as-of");
   private static final Set<HttpMethod> METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.POST,
       HttpMethod.PUT, HttpMethod.OPTIONS);
 
@@ -102,6 +103,13 @@ final class Exchange {
     return key;
   }
 
+  @Nullable
+  String asOf() {
+    return head.headers().get(AS_OF);
+  }
+
+  boolean isBase64() { return format == Format.BASE64; }
+
   /** Borrows the content. */
   void append(ByteBuf content) throws HttpError {
     if (content.readableBytes() > body.maxWritableBytes()) {
@@ -121,7 +129,7 @@ final class Exchange {
   /** Equal for a request that is sent again. */
   Bytes fingerprint() {
     return IdempotentResults.digest(head.uri().getBytes(StandardCharsets.ISO_8859_1), body(),
-        format.name().getBytes(StandardCharsets.US_ASCII));
+        (format.name() + asOf()).getBytes(StandardCharsets.US_ASCII));
   }
 
   Batch batch() throws HttpError {

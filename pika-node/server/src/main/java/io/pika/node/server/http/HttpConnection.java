@@ -31,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -206,16 +207,49 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
       if (current.head().method().equals(HttpMethod.OPTIONS)) {
         respond(Response.PREFLIGHT);
       } else if (subscription != null) {
-        client.call(List.of(subscription), replies -> subscribed(current, replies.getFirst()));
+        client.call(List.of(subscription),
+            replies -> subscribed(current, replies.getFirst(), this::unrequested));
+      } else if (current.target().isChangeStream()) {
+        ChangeStream changes = new ChangeStream(current);
+        client.call(List.of(changes.firstCall()),
+            replies -> subscribed(current, replies.getFirst(), reply -> stream(changes, reply)));
       } else {
         Batch batch = current.batch();
         if (isFirstAttempt(current)) {
-          batch.run(client, StatelessCommands::refusal, replies -> ran(current, batch, replies));
+          runBatch(current, batch);
         }
       }
     } catch (HttpError refused) {
       respond(refused.response());
     }
+  }
+
+  private void runBatch(Exchange current, Batch batch) {
+    String time = current.asOf();
+    if (time == null) {
+      batch.run(client, StatelessCommands::refusal, replies -> ran(current, batch, replies));
+      return;
+    }
+    batch.runAsOf(time, client, StatelessCommands::refusal,
+        replies -> client.call(List.of(Request.of("PKASOF", "NOW")), returned -> {
+          isLast |= Resp.isError(returned.getFirst());
+          ran(current, batch, replies);
+        }));
+  }
+
+  /** The next call waits until the client has taken these events. */
+  private void stream(ChangeStream changes, byte[] reply) {
+    if (state != State.STREAMING) {
+      return;
+    }
+    context.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(changes.events(reply))))
+        .addListener(written -> {
+          if (written.isSuccess() && !Resp.isError(reply)) {
+            client.call(List.of(changes.nextCall()), replies -> stream(changes, replies.getFirst()));
+          } else {
+            context.executor().execute(this::closeNow);
+          }
+        });
   }
 
   /** Otherwise the request gets the response of the first attempt. */
@@ -242,14 +276,14 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
     respond(current.response(replies));
   }
 
-  private void subscribed(Exchange current, byte[] confirmation) {
+  private void subscribed(Exchange current, byte[] confirmation, Consumer<byte[]> firstEvents) {
     if (Resp.isError(confirmation) || current.head().method().equals(HttpMethod.HEAD) || isLast) {
       abort(current.response(Batch.Replies.of(confirmation)));
     } else if (state == State.RUNNING) {
       enter(State.STREAMING);
       api.countResponse(HttpResponseStatus.OK);
       send(Response.eventStream());
-      unrequested(confirmation);
+      firstEvents.accept(confirmation);
     }
   }
 

@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import tools.jackson.core.Base64Variants;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -19,6 +20,8 @@ import tools.jackson.core.json.JsonFactory;
 /** Writes each RESP2 reply as {@code {"result":…}} or {@code {"error":"…"}}. */
 final class JsonReplies {
   private static final JsonFactory FACTORY = new JsonFactory();
+  private static final List<String> CHANGE_FIELDS = List.of("cursor", "time", "key", "type", "op", "value",
+      "expiresAt", "slot");
   private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
 
   private final JsonGenerator json;
@@ -46,6 +49,20 @@ final class JsonReplies {
       throw HttpError.badRequest("the commands have run, but a reply is nested too deeply for JSON");
     }
     return Bytes.of(ByteBufUtil.getBytes(out));
+  }
+
+  /** One change of PKCHANGES as an object. Base64 applies to its key and value. */
+  static void change(List<byte[]> fields, boolean base64, OutputStream out) {
+    try (JsonGenerator json = generator(out)) {
+      json.writeStartObject();
+      for (int i = 0; i < CHANGE_FIELDS.size(); i++) {
+        String name = CHANGE_FIELDS.get(i);
+        json.writeName(name);
+        new JsonReplies(json, base64 && (name.equals("key") || name.equals("value")))
+            .value(Unpooled.wrappedBuffer(fields.get(i)), 0);
+      }
+      json.writeEndObject();
+    }
   }
 
   static HttpError tooLarge(int maxBytes) {

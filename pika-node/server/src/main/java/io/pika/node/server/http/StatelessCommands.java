@@ -6,6 +6,7 @@ import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.SubCommand;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Requests share connections, so none may change its connection or keep it waiting. */
@@ -14,7 +15,8 @@ final class StatelessCommands {
       Command.RESET, Command.QUIT, Command.MULTI, Command.EXEC, Command.DISCARD, Command.WATCH,
       Command.UNWATCH, Command.SUBSCRIBE, Command.UNSUBSCRIBE, Command.PSUBSCRIBE, Command.PUNSUBSCRIBE,
       Command.SSUBSCRIBE, Command.SUNSUBSCRIBE, Command.MONITOR, Command.READONLY, Command.READWRITE,
-      Command.PKCONSISTENCY, Command.SYNC, Command.PSYNC, Command.REPLCONF, Command.WAIT, Command.WAITAOF);
+      Command.PKCONSISTENCY, Command.PKASOF, Command.SYNC, Command.PSYNC, Command.REPLCONF, Command.WAIT,
+      Command.WAITAOF);
   private static final Set<SubCommand> STATEFUL_SUBCOMMANDS = EnumSet.of(SubCommand.CLIENT_REPLY,
       SubCommand.CLIENT_TRACKING, SubCommand.CLIENT_CACHING);
   /** They read nothing but the server's state, and so lack the flag. */
@@ -48,6 +50,10 @@ final class StatelessCommands {
   }
 
   private static boolean blocks(Command command, Request request) {
+    if (command == Command.PKCHANGES) {
+      return IntStream.iterate(2, i -> i < request.size(), i -> i + 2)
+          .anyMatch(i -> request.argIs(i, "BLOCK"));
+    }
     if (command != Command.XREAD && command != Command.XREADGROUP) {
       return command.has(Flag.BLOCKING);
     }

@@ -101,7 +101,7 @@ public final class KeyRouter implements Dispatcher.KeyCommands, Transactions.Rou
   /** What the leader runs for a script or SORT. The caller releases it. */
   private Request forwarded(ClientConnection connection, Table table, Request request) {
     Session session = connection.session();
-    Request forwarded = scripting.forwarded(table, request);
+    Request forwarded = scripting.forwarded(scriptOwner(session, table), request);
     String user = session.user();
     boolean overQuota = StorageQuota.isExceeded(connection);
     if ((user == null && !overQuota) || !UserScript.isScript(forwarded)) {
@@ -132,9 +132,16 @@ public final class KeyRouter implements Dispatcher.KeyCommands, Transactions.Rou
   private List<byte[]> withScripts(ClientConnection connection, Table table, TransactionQueue queue) {
     Session session = connection.session();
     String user = session.user();
-    List<byte[]> commands = scripting.inTransaction(table, queue);
+    List<byte[]> commands = scripting.inTransaction(scriptOwner(session, table), queue);
     return StorageQuota.markScripts(connection,
         user == null ? commands : TransactionQueue.asUser(commands, user, session.clientInfo()));
+  }
+
+  /** A view runs the scripts of its source. */
+  private Table scriptOwner(Session session, Table routed) {
+    return session.past() == null
+        ? routed
+        : Objects.requireNonNullElse(topology.table(session.table()), routed);
   }
 
   private static List<byte[]> keys(TransactionQueue queue, @Nullable WatchedKeys watched) {
@@ -163,8 +170,9 @@ public final class KeyRouter implements Dispatcher.KeyCommands, Transactions.Rou
    * requests have overtaken it by then, it fails instead of running out of order.
    */
   private void escalate(ClientConnection connection, Request request, PendingReply place, ReplySink sink) {
-    Table table = topology.table(place.table());
-    if (table != null && table.database() != connection.session().database()) {
+    boolean inPast = connection.session().past() != null;
+    Table table = inPast ? connection.table() : topology.table(place.table());
+    if (table != null && !inPast && table.database() != connection.session().database()) {
       request.release();
       sink.reply(RouteErrors.SWITCHED);
     } else if (table != null && place.tryBarrier()) {

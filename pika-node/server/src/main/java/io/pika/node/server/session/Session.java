@@ -33,6 +33,9 @@ public final class Session {
   /** A table by its number, which stays when it is restored in place. */
   public record Named(int tenant, int database) {}
 
+  /** The moment that PKASOF has chosen, and the table id of its view. */
+  public record Past(long atMs, int view) {}
+
   /** What happens to the replies of coming commands (CLIENT REPLY). */
   public enum Replies {
     ON, OFF,
@@ -75,6 +78,8 @@ public final class Session {
   private boolean unproven;
   private Replies replies = Replies.ON;
   private boolean readsCopies;
+  /** Null in the present. */
+  private @Nullable Past past;
   /** Set by PKCONSISTENCY; null: the table decides. */
   private @Nullable ReadConsistency readConsistency;
   /** Null until the first read that a replica could run. */
@@ -122,6 +127,7 @@ public final class Session {
     replies = Replies.ON;
     readsCopies = false;
     readConsistency = null;
+    past = null;
     noTouch = false;
     stopTracking();
     endTransaction();
@@ -476,6 +482,19 @@ public final class Session {
 
   public int table() {
     return table;
+  }
+
+  /** Where its commands on keys go. Logins, quotas and statistics stay with {@link #table}. */
+  public int routedTable() {
+    return past == null ? table : past.view;
+  }
+
+  public @Nullable Past past() {
+    return past;
+  }
+
+  public void past(@Nullable Past moment) {
+    past = moment;
   }
 
   public int protocol() {

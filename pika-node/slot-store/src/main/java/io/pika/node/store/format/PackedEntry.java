@@ -17,7 +17,7 @@ import java.util.Arrays;
  * score order. Format 2 stores only the member index of a sorted set, and n row numbers of one byte each, in score order. Its score
  * index is derived from these, as rows n to 2n - 1. A changed layout takes a new format number.
  */
-final class PackedEntry {
+public final class PackedEntry {
   static final VarHandle U16 = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class,
       ByteOrder.BIG_ENDIAN);
@@ -29,8 +29,8 @@ final class PackedEntry {
   static final byte MEMBER_ROW = 'm';
   static final int MEMBER_PREFIX_BYTES = 1 + Integer.BYTES;
   /** Rows of the score index: {@code | 's' | sortable score u64 | member |} without a value. */
-  static final byte SCORE_ROW = 's';
-  static final int SCORE_PREFIX_BYTES = 1 + Long.BYTES;
+  public static final byte SCORE_ROW = 's';
+  public static final int SCORE_PREFIX_BYTES = 1 + Long.BYTES;
 
   private final byte[] bytes;
   private final int offsetsAt;

@@ -101,14 +101,17 @@ public final class Manifests {
 
   /** The head if its image ends at or before the offset, otherwise the manifest with the offset in its deltas. */
   public Manifest atOffset(Manifest head, long offset) throws StorageException {
-    if (head.getImage().getWalEnd() <= offset) {
-      return head;
-    }
-    Manifest found = firstRetained(head, new ArchivedManifest(offset + 1, 0, 0).key(prefix), _ -> true);
-    if (found.getImage().getWalEnd() > offset) {
-      throw StorageException.unavailable("WAL offset " + offset + " is no longer retained under " + prefix);
-    }
-    return found;
+    return findAtOffset(head, offset)
+        .orElseThrow(() -> StorageException
+            .unavailable("WAL offset " + offset + " is no longer retained under " + prefix));
+  }
+
+  /** The same, but empty if the offset has expired. */
+  public Optional<Manifest> findAtOffset(Manifest head, long offset) throws StorageException {
+    Manifest found = head.getImage().getWalEnd() <= offset
+        ? head
+        : firstRetained(head, new ArchivedManifest(offset + 1, 0, 0).key(prefix), _ -> true);
+    return Optional.of(found).filter(manifest -> manifest.getImage().getWalEnd() <= offset);
   }
 
   /** The manifest with the first record after a time in its deltas, or the head if there is no such record. */

@@ -8,8 +8,10 @@ import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads.At;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.cache.TableUsage;
+import io.pika.node.storage.format.ChangeRows;
 import io.pika.node.storage.image.ImageReader;
 import io.pika.node.storage.table.RecordChain;
+import io.pika.node.storage.table.RetainedLog;
 import io.pika.node.storage.table.StoredTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -108,6 +110,11 @@ public final class TableReader implements AutoCloseable {
   /** Adds one row whose value is the next uploaded records. */
   public void log(long offset, RowSink rows) throws StorageException {
     table.get().readDelta(offset, (_, records) -> rows.add(ByteBuffer.allocate(0), records, records.limit()));
+  }
+
+  /** Adds the first changes before a committed record boundary. */
+  public void changes(ChangeRows.Start start, long end, RowSink rows) throws StorageException {
+    new ChangeScan(new RetainedLog(table.get()), rows).run(start, end);
   }
 
   /** Fetches what reads of these keys would need. */

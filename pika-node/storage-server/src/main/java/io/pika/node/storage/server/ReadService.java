@@ -27,6 +27,7 @@ import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads.At;
 import io.pika.node.storage.TableReads.Direction;
 import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.format.ChangeRows;
 import io.pika.node.storage.format.Spool;
 import io.pika.node.storage.read.KeyRange;
 import io.pika.node.storage.read.RowSink;
@@ -242,7 +243,7 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
       boolean cached = table.reader.misses() == misses;
       read.finish(rows.finish(ReadEnd.newBuilder().setComplete(complete).setCached(cached)));
       // After the reply, and only on a server that has shown to be cold.
-      if (!cached && table.claimIndexWarming()) {
+      if (!cached && header.getOperation() != ReadOperation.READ_CHANGES && table.claimIndexWarming()) {
         warmIndex(table.reader, header);
       }
     }
@@ -291,6 +292,10 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
       }
       case READ_LOG -> {
         reader.log(at.walOffset(), rows);
+        yield true;
+      }
+      case READ_CHANGES -> {
+        reader.changes(ChangeRows.decode(keys.getFirst()), at.walOffset(), rows);
         yield true;
       }
       case READ_WARM -> {

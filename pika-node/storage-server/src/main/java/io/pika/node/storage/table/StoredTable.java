@@ -199,19 +199,28 @@ public final class StoredTable {
   private long readWal(long from, long to, Deltas.Records sink) throws StorageException {
     for (WalRecords reader = log.read(from, to); reader.hasNext();) {
       long offset = reader.offset();
-      try (Spool records = blocks.newSpool()) {
-        try {
-          reader.next(records);
-        } catch (StorageException e) {
-          if (reader.wasTrimmed()) {
-            return offset;
-          }
-          throw e;
-        }
-        sink.accept(offset, records.content());
+      if (!readWalSegment(reader, sink)) {
+        return offset;
       }
     }
     return to;
+  }
+
+  /** Returns false if the WAL has been trimmed past the reader. */
+  boolean readWalSegment(WalRecords reader, Deltas.Records sink) throws StorageException {
+    long offset = reader.offset();
+    try (Spool records = blocks.newSpool()) {
+      try {
+        reader.next(records);
+      } catch (StorageException e) {
+        if (reader.wasTrimmed()) {
+          return false;
+        }
+        throw e;
+      }
+      sink.accept(offset, records.content());
+      return true;
+    }
   }
 
   /** Reads the newest manifest and checks that the WAL continues it. If nothing was ever uploaded, that is an empty one with number 0. */
