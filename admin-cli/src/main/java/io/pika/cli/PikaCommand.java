@@ -20,9 +20,11 @@ import io.pika.cli.command.cluster.RestartCommand;
 import io.pika.cli.command.cluster.RevisionCommands;
 import io.pika.cli.command.cluster.UpgradeCommands;
 import io.pika.cli.command.cluster.WalCommands;
+import io.pika.cli.command.data.ChangesCommand;
 import io.pika.cli.command.data.ConnectionStringCommand;
 import io.pika.cli.command.data.ExportCommand;
 import io.pika.cli.command.data.ImportCommand;
+import io.pika.cli.command.data.RestoreKeysCommand;
 import io.pika.cli.command.data.ShellCommand;
 import io.pika.cli.command.help.CompletionCommand;
 import io.pika.cli.command.help.VersionCommand;
@@ -151,6 +153,7 @@ public final class PikaCommand implements Runnable {
         new ShellCommand(surroundings),
         new ImportCommand(surroundings),
         new ExportCommand(surroundings),
+        new ChangesCommand(surroundings),
         new MetaCommands(surroundings),
         new WatchCommand(surroundings, PikaCommand::create),
         new CompletionCommand(surroundings),
@@ -166,6 +169,7 @@ public final class PikaCommand implements Runnable {
           .addSubcommand(new ReadConsistencyCommand(surroundings))
           .addSubcommand(new ScaleCommand(surroundings))
           .addSubcommand(new RestoreCommands.Restore(surroundings))
+          .addSubcommand(new RestoreKeysCommand(surroundings))
           .addSubcommand(new RestoreCommands.Reset(surroundings));
     }
     CommandGroups.apply(root);

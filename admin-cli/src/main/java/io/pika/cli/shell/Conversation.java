@@ -58,6 +58,14 @@ public final class Conversation implements AutoCloseable {
     }
   }
 
+  /** Another connection with the same login and table. */
+  public Conversation duplicate() throws IOException {
+    Conversation copy = new Conversation(nodes, trust);
+    whereabouts.way().forEach(words -> copy.whereabouts.follow(words, false));
+    copy.connect();
+    return copy;
+  }
+
   private RedisConnection reach() throws IOException {
     IOException last = new IOException("there is no node to connect to");
     for (RedisAddress candidate : nodes) {

@@ -63,6 +63,11 @@ final class Whereabouts {
         table = user.contains("@") ? user.substring(user.lastIndexOf('@') + 1) : table;
       }
       case HELLO -> remember(command, words);
+      case PKASOF -> {
+        if (words.size() > 1) {
+          remember(command, words);
+        }
+      }
       default -> {
         return; // all others leave the connection where it is
       }

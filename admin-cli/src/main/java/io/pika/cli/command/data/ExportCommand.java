@@ -106,9 +106,7 @@ public final class ExportCommand implements Callable<Integer> {
         }
       }).save(target, noFieldTtls ? FieldTtls.DROP : FieldTtls.KEEP);
     } catch (RedisTrouble refused) {
-      String error = String.valueOf(refused.getMessage());
-      throw new ApiException(
-          error.startsWith("NOPERM") ? ApiException.Kind.NOT_PERMITTED : ApiException.Kind.FAILED, error);
+      throw TableLogin.failure(String.valueOf(refused.getMessage()));
     }
   }
 

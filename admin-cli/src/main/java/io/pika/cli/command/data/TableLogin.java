@@ -50,6 +50,12 @@ record TableLogin(Surroundings surroundings, ManagerOptions manager, LoginOption
     }
   }
 
+  static ApiException failure(String redisError) {
+    return new ApiException(
+        redisError.startsWith("NOPERM") ? ApiException.Kind.NOT_PERMITTED : ApiException.Kind.FAILED,
+        redisError);
+  }
+
   /** The table for messages, without a URL's password. */
   String label() {
     return isUrl() ? RedisAddress.parse(table).toString() : table;
