@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { clock, nextSecondMs, readTime, requestTime, withLocalTimes, zoneName } from '../main/console/derive/times';
+import { clock, exactClock, momentMs, nextSecondMs, readTime, requestTime, withLocalTimes, zoneName } from '../main/console/derive/times';
 
 beforeEach(() => vi.stubEnv('TZ', 'America/Los_Angeles'));
 afterEach(() => vi.unstubAllEnvs());
@@ -45,4 +45,13 @@ it('the start of a window is rounded into the window', () => {
 it('times in messages of the manager are shown like all others', () => {
   expect(withLocalTimes('2030-01-31T17:30:00.250Z is before 2030-01-31T18:00:00Z, unlike 2030-02-30T00:00:00Z'))
     .toBe('2030-01-31 09:30:00 -08:00 is before 2030-01-31 10:00:00 -08:00, unlike 2030-02-30T00:00:00Z');
+});
+
+it('resolves ages, Unix times and exact times to one moment', () => {
+  const now = Date.parse('2030-01-31T17:30:00.050Z');
+  expect(momentMs('1h 30m ago', now)).toBe(now - 5_400_000);
+  expect(momentMs('1896111000', now)).toBe(1_896_111_000_000);
+  expect(exactClock(now)).toBe('2030-01-31 09:30:00.050 -08:00');
+  expect(momentMs(exactClock(now), 0)).toBe(now);
+  for (const text of ['', '10', '1h30', 'yesterday']) expect(momentMs(text, now)).toBeUndefined();
 });

@@ -9,6 +9,7 @@ export interface Commands {
   commands: string[][];
   base64: true;
   transaction?: boolean;
+  asOf?: string;
 }
 
 export interface Endpoint {

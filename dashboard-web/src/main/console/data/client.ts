@@ -6,6 +6,12 @@ import type { Bytes } from './bytes';
 
 export type Command = Bytes[];
 
+/** A table in the present, or read-only at an ISO 8601 time. */
+export interface Source {
+  name: string;
+  asOf?: string;
+}
+
 const encode = (commands: Command[]): Commands => ({ commands: commands.map((words) => words.map((word) => btoa(word))), base64: true });
 
 function decodeValue(value: Value): Value {
@@ -26,13 +32,13 @@ function values(results: Result[]): Value[] {
 }
 
 /** Throws the first error. */
-export async function read(table: string, ...commands: Command[]): Promise<Value[]> {
-  return values((await data.query(table, encode(commands))).results);
+export async function read({ name, asOf }: Source, ...commands: Command[]): Promise<Value[]> {
+  return values((await data.query(name, { ...encode(commands), asOf })).results);
 }
 
 /** Several commands run as a transaction. Throws the first error. */
-export async function write(table: string, commands: Command[]): Promise<Value[]> {
-  return values((await data.run(table, { ...encode(commands), transaction: commands.length > 1 })).results);
+export async function write({ name, asOf }: Source, commands: Command[]): Promise<Value[]> {
+  return values((await data.run(name, { ...encode(commands), asOf, transaction: commands.length > 1 })).results);
 }
 
 /** For the command line, where an error is a reply like any other. */

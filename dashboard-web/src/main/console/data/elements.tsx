@@ -6,7 +6,7 @@ import { FormDialog } from '../ui/form-dialog';
 import { Answer, Button } from '../ui/parts';
 import { t } from '../words/words';
 import { escape, toText, type Bytes } from './bytes';
-import { write } from './client';
+import { write, type Source } from './client';
 import { useElementFields } from './fields';
 import { addCommand, readElements, removeCommand, replaceCommand, type CollectionType, type Element } from './keys';
 import { usePages } from './pages';
@@ -15,7 +15,7 @@ const PREVIEW_CHARS = 300;
 const ID_TITLES = { hash: 'data.field', list: 'data.index', zset: 'data.score', stream: 'data.entryId' } as const;
 
 interface Props {
-  table: string;
+  table: Source;
   name: Bytes;
   type: CollectionType;
   version: number;
@@ -43,15 +43,15 @@ export function Elements(props: Props): JSX.Element {
                 {type !== 'set' && <td><code>{preview(element.id)}</code></td>}
                 <td><code>{type === 'stream' ? toText(element.value) : preview(element.value)}</code></td>
                 <td>
-                  {type !== 'stream' && <Button kind="bare" onClick={() => setEditing({ element })}>{t('data.edit')}</Button>}
-                  <Button kind="bare" onClick={() => setRemoving(element)}>{t('data.remove')}</Button>
+                  {!table.asOf && type !== 'stream' && <Button kind="bare" onClick={() => setEditing({ element })}>{t('data.edit')}</Button>}
+                  {!table.asOf && <Button kind="bare" onClick={() => setRemoving(element)}>{t('data.remove')}</Button>}
                 </td>
               </tr>
             ))}
           </tbody>
         </table>
       )}</Answer>
-      <span class="controls wrap"><Button icon="plus" onClick={() => setEditing({})}>{t('data.addElement')}</Button>{pager}</span>
+      <span class="controls wrap">{!table.asOf && <Button icon="plus" onClick={() => setEditing({})}>{t('data.addElement')}</Button>}{pager}</span>
       {editing && <ElementDialog {...props} element={editing.element} onClose={() => setEditing(undefined)} />}
       {removing && (
         <Confirm title={t('data.removeElement')} text={<code>{preview(type === 'hash' || type === 'stream' ? removing.id : removing.value)}</code>} action={t('data.remove')}

@@ -5,7 +5,7 @@ import { useAsked } from '../live/asked';
 import { Answer, Button, Select, Text } from '../ui/parts';
 import { say, t } from '../words/words';
 import { escape, fromText, type Bytes } from './bytes';
-import { bytes, list, pairs, read } from './client';
+import { bytes, list, pairs, read, type Source } from './client';
 import { preview } from './elements';
 import type { Page } from './keys';
 import { usePages } from './pages';
@@ -13,7 +13,7 @@ import { usePages } from './pages';
 const PAGE_SIZE = 50;
 
 interface Props {
-  table: string;
+  table: Source;
   version: number;
   chosen?: Bytes;
   onChoose: (name: Bytes) => void;
@@ -24,14 +24,14 @@ interface Search {
   query: string;
 }
 
-async function find(table: string, { index, query }: Search, cursor: string): Promise<Page<Bytes>> {
+async function find(table: Source, { index, query }: Search, cursor: string): Promise<Page<Bytes>> {
   const [reply] = await read(table, ['FT.SEARCH', index, fromText(query.trim() || '*'), 'NOCONTENT', 'LIMIT', cursor, String(PAGE_SIZE), 'DIALECT', '2']);
   const [total, ...keys] = list(reply);
   const end = Number(cursor) + PAGE_SIZE;
   return { items: keys.map(bytes), next: end < Number(total) ? String(end) : undefined };
 }
 
-async function describe(table: string, index: Bytes): Promise<string> {
+async function describe(table: Source, index: Bytes): Promise<string> {
   const info = list((await read(table, ['FT.INFO', index]))[0]);
   const facts = new Map(pairs(info));
   const fields = list(info[info.lastIndexOf('attributes') + 1]).map((field) => new Map(pairs(field)));

@@ -9,16 +9,19 @@ import { note, useOrder } from '../ui/orders';
 import { Answer, Button, Card, Quiet, Text, Trouble } from '../ui/parts';
 import { say, t } from '../words/words';
 import { escape, unescape, type Bytes } from './bytes';
-import { write } from './client';
+import { write, type Source } from './client';
 import { Elements, preview } from './elements';
 import { checkedTtl, draftOf, TtlField, ValueField, valueOf } from './fields';
+import { KeyHistory } from './history';
 import { isKnownType, isTextType, MAX_STRING_BYTES, readFacts, readText, type KeyFacts, type TextType } from './keys';
 
 interface Props {
-  table: string;
+  table: Source;
   name: Bytes;
   /** The key has another name now, or none. */
   onGone: (renamed?: Bytes) => void;
+  /** Shows the table at a time. Undefined if it keeps no history. */
+  onTime?: (at: string) => void;
 }
 
 export function KeyView(props: Props): JSX.Element {
@@ -38,7 +41,7 @@ export function KeyView(props: Props): JSX.Element {
           <div><dt>{isTextType(facts.type) ? t('size') : t('elements')}</dt><dd>{isTextType(facts.type) ? say.bytes(facts.length) : say.whole(facts.length)}</dd></div>
           <div><dt>{t('data.expires')}</dt><dd>{facts.ttlMs < 0 ? t('never') : say.duration(facts.ttlMs / 1000)}</dd></div>
         </dl>
-        <Actions {...props} ttlMs={facts.ttlMs} onChanged={refresh} />
+        {!table.asOf && <Actions {...props} ttlMs={facts.ttlMs} onChanged={refresh} />}
         {isTextType(facts.type) && <StringValue key={`${version} ${facts.type}`} table={table} name={name} type={facts.type} onChanged={refresh} />}
         {isKnownType(facts.type) && !isTextType(facts.type) && <Elements key={facts.type} table={table} name={name} type={facts.type} version={version} onChanged={refresh} />}
       </>
@@ -48,6 +51,7 @@ export function KeyView(props: Props): JSX.Element {
     <Card title={<code>{preview(name)}</code>} aside={<Button onClick={refresh}>{t('data.refresh')}</Button>} class="stack key-view">
       {asked.value && <Trouble error={asked.error} />}
       <Answer asked={asked}>{content}</Answer>
+      {props.onTime && <KeyHistory table={table.name} name={name} version={version} onChoose={props.onTime} />}
     </Card>
   );
 }
@@ -85,7 +89,7 @@ function Actions({ table, name, ttlMs, onChanged, onGone }: Props & { ttlMs: num
 }
 
 interface StringProps {
-  table: string;
+  table: Source;
   name: Bytes;
   type: TextType;
   onChanged: () => void;
@@ -107,9 +111,9 @@ function StringForm({ table, name, type, value, onChanged }: StringProps & { val
   return (
     <form onSubmit={(event) => { event.preventDefault(); void save(); }}>
       {isPartial && <p class="notice">{t('data.partial', { size: say.bytes(MAX_STRING_BYTES) })}</p>}
-      <ValueField draft={draft} onChange={setDraft} readOnly={isPartial} />
+      <ValueField draft={draft} onChange={setDraft} readOnly={isPartial || table.asOf !== undefined} />
       <Trouble error={order.error} />
-      {!isPartial && <footer><Button kind="main" type="submit" busy={order.busy}>{t('save')}</Button></footer>}
+      {!isPartial && !table.asOf && <footer><Button kind="main" type="submit" busy={order.busy}>{t('save')}</Button></footer>}
     </form>
   );
 }

@@ -2,7 +2,7 @@
 import type { Value } from '../api/data';
 import { ApiError } from '../api/request';
 import { escape, fromText, type Bytes } from './bytes';
-import { bytes, list, pairs, read, type Command } from './client';
+import { bytes, list, pairs, read, type Command, type Source } from './client';
 
 export const JSON_TYPE = 'ReJSON-RL';
 export const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream', JSON_TYPE] as const;
@@ -54,7 +54,7 @@ function scanned(reply: Value | undefined): { found: Value | undefined; next?: s
   return { found, next: cursor === FIRST_PAGE ? undefined : bytes(cursor) };
 }
 
-export async function findKeys(table: string, filter: { pattern: string; type: string }, cursor: string, round = 0): Promise<Page<Key>> {
+export async function findKeys(table: Source, filter: { pattern: string; type: string }, cursor: string, round = 0): Promise<Page<Key>> {
   const options = ['MATCH', fromText(filter.pattern || '*'), ...(filter.type ? ['TYPE', filter.type] : []), 'WITHTYPE'];
   const [reply] = await fitting(SCAN_COUNTS[round] ?? PAGE_SIZE, (count) => read(table, ['SCAN', cursor, 'COUNT', String(count), ...options]));
   const { found, next } = scanned(reply);
@@ -77,7 +77,7 @@ export interface KeyFacts {
   length: number;
 }
 
-export async function readFacts(table: string, key: Bytes): Promise<KeyFacts> {
+export async function readFacts(table: Source, key: Bytes): Promise<KeyFacts> {
   const [found, ttlMs] = await read(table, ['TYPE', key], ['PTTL', key]);
   const type = bytes(found);
   const measure = LENGTH[type];
@@ -85,12 +85,12 @@ export async function readFacts(table: string, key: Bytes): Promise<KeyFacts> {
   return { type, ttlMs: Number(ttlMs), length: Number(length) };
 }
 
-export async function readText(table: string, key: Bytes, type: TextType): Promise<Bytes> {
+export async function readText(table: Source, key: Bytes, type: TextType): Promise<Bytes> {
   const [text] = await read(table, type === 'string' ? ['GETRANGE', key, '0', String(MAX_STRING_BYTES)] : ['JSON.GET', key, 'INDENT', '  ', 'NEWLINE', '\n', 'SPACE', ' ']);
   return bytes(text).slice(0, MAX_STRING_BYTES + 1);
 }
 
-async function readElementsAtMost(table: string, key: Bytes, type: CollectionType, cursor: string, count: number): Promise<Page<Element>> {
+async function readElementsAtMost(table: Source, key: Bytes, type: CollectionType, cursor: string, count: number): Promise<Page<Element>> {
   const ask = async (...command: Command): Promise<Value | undefined> => (await read(table, command))[0];
   const start = Number(cursor);
   // One more than a page shows whether there is another.
@@ -106,7 +106,7 @@ async function readElementsAtMost(table: string, key: Bytes, type: CollectionTyp
   return { items: type === 'hash' ? pairs(found).map(([id, value]) => ({ id, value })) : list(found).map((value) => ({ id: '', value: bytes(value) })), next };
 }
 
-export function readElements(table: string, key: Bytes, type: CollectionType, cursor: string): Promise<Page<Element>> {
+export function readElements(table: Source, key: Bytes, type: CollectionType, cursor: string): Promise<Page<Element>> {
   return fitting(PAGE_SIZE, (count) => readElementsAtMost(table, key, type, cursor, count));
 }
 

@@ -75,3 +75,21 @@ export function requestTime(typed: string): string | undefined {
   if (time.kind === 'invalid') throw new RangeError(`there is no such time: ${typed}`);
   return time.kind === 'exact' ? new Date(time.ms).toISOString() : time.kind === 'other' ? time.text : undefined;
 }
+
+const UNIT_MS: Record<string, number> = { ms: 1, s: 1000, m: MINUTE_MS, h: 60 * MINUTE_MS, d: 1440 * MINUTE_MS, w: 10_080 * MINUTE_MS };
+
+/** Resolves a time, a Unix time or an age such as 1h30m, so that several requests mean the same moment. Undefined for other text. */
+export function momentMs(typed: string, nowMs: number): number | undefined {
+  const time = readTime(typed);
+  if (time.kind !== 'other') return time.kind === 'exact' ? time.ms : undefined;
+  if (/^\d{10}(\d{3})?$/.test(time.text)) return Number(time.text.padEnd(13, '0'));
+  const age = time.text.toLowerCase().replace(/\s|^-|ago$/g, '');
+  const terms = [...age.matchAll(/(\d{1,6})(ms|[smhdw])/gy)];
+  if (age === '' || terms.map(([term]) => term).join('') !== age) return undefined;
+  return terms.reduce((ms, [, count, unit = '']) => ms - Number(count) * (UNIT_MS[unit] ?? 0), nowMs);
+}
+
+/** 2030-01-31 09:30:00.250 -08:00 */
+export function exactClock(atMs: number): string {
+  return clock(atMs).replace(/:\d\d(?= )/, (seconds) => `${seconds}.${String(atMs % 1000).padStart(3, '0')}`);
+}

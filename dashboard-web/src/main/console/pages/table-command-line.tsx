@@ -46,7 +46,7 @@ export function TableCommandLine({ table }: { table: string }): JSX.Element {
   const transaction = useRef<Command[] | undefined>(undefined);
   const stepsBackRef = useRef(0);
   // COMMAND LIST is answered by the gateway, and wakes no table.
-  const names = useAsked(async () => list((await read(table, ['COMMAND', 'LIST']))[0]).map(bytes), [table]).value ?? [];
+  const names = useAsked(async () => list((await read({ name: table }, ['COMMAND', 'LIST']))[0]).map(bytes), [table]).value ?? [];
   const offered = completions(line, names);
   const run = async (): Promise<void> => {
     setBusy(true);

@@ -3,9 +3,10 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Table } from '../api/types';
 import { unescape, type Bytes } from '../data/bytes';
-import { write } from '../data/client';
+import { write, type Source } from '../data/client';
 import { preview } from '../data/elements';
 import { checkedTtl, TtlField, useElementFields } from '../data/fields';
+import { TimeControl } from '../data/history';
 import { IndexSearch } from '../data/index-search';
 import { KeyView } from '../data/key-view';
 import { createCommand, findKeys, TYPES, type KeyType } from '../data/keys';
@@ -22,7 +23,7 @@ export function TableData({ table }: { table: Table }): JSX.Element {
   const [isOpen, setOpen] = useState(isAwake);
   // Once open, the page stays so, and keeps what the user has typed while the table suspends.
   if (isAwake && !isOpen) setOpen(true);
-  if (isOpen) return <Browser table={table.name} />;
+  if (isOpen) return <Browser key={table.name} name={table.name} hasHistory={Boolean(table.serverless)} />;
   return (
     <Card class="stack">
       <p class="prose">{t('data.suspended')}</p>
@@ -31,7 +32,8 @@ export function TableData({ table }: { table: Table }): JSX.Element {
   );
 }
 
-function Browser({ table }: { table: string }): JSX.Element {
+function Browser(props: { name: string; hasHistory: boolean }): JSX.Element {
+  const [table, setTable] = useState<Source>({ name: props.name });
   const [mode, setMode] = useState<'name' | 'index'>('name');
   const [pattern, setPattern] = useState('');
   const [type, setType] = useState('');
@@ -43,9 +45,14 @@ function Browser({ table }: { table: string }): JSX.Element {
     setChosen(name);
     setVersion((before) => before + 1);
   };
+  const travel = (asOf?: string): void => {
+    setTable({ name: props.name, asOf });
+    show(chosen);
+  };
   return (
     <div class="browser">
-      <Card title={t('data.keys')} aside={<Button kind="main" icon="plus" onClick={() => setAdding(true)}>{t('data.newKey')}</Button>} class="stack">
+      {props.hasHistory && <TimeControl key={table.asOf} asOf={table.asOf} onChange={travel} />}
+      <Card title={t('data.keys')} aside={!table.asOf && <Button kind="main" icon="plus" onClick={() => setAdding(true)}>{t('data.newKey')}</Button>} class="stack">
         <Switch label={t('data.findBy')} value={mode} onChange={setMode} choices={[{ value: 'name', text: t('data.byName') }, { value: 'index', text: t('data.byIndex') }]} />
         {mode === 'index' ? <IndexSearch table={table} version={version} chosen={chosen} onChoose={setChosen} /> : (
           <>
@@ -54,18 +61,18 @@ function Browser({ table }: { table: string }): JSX.Element {
               <Select label={t('type')} value={type} onChange={setType} choices={[{ value: '', text: t('data.anyType') }, ...TYPE_CHOICES]} />
               <Button type="submit">{t('data.search')}</Button>
             </form>
-            <Keys key={search.number} table={table} filter={search} version={version} chosen={chosen} onChoose={setChosen} />
+            <Keys key={`${search.number} ${table.asOf}`} table={table} filter={search} version={version} chosen={chosen} onChoose={setChosen} />
           </>
         )}
       </Card>
-      {chosen === undefined ? <Card><Quiet>{t('data.choose')}</Quiet></Card> : <KeyView key={`${version} ${chosen}`} table={table} name={chosen} onGone={show} />}
+      {chosen === undefined ? <Card><Quiet>{t('data.choose')}</Quiet></Card> : <KeyView key={`${version} ${chosen}`} table={table} name={chosen} onGone={show} onTime={props.hasHistory ? travel : undefined} />}
       {adding && <NewKey table={table} onMade={show} onClose={() => setAdding(false)} />}
     </div>
   );
 }
 
 function Keys({ table, filter, version, chosen, onChoose }: {
-  table: string; filter: { pattern: string; type: string }; version: number; chosen?: Bytes; onChoose: (name: Bytes) => void;
+  table: Source; filter: { pattern: string; type: string }; version: number; chosen?: Bytes; onChoose: (name: Bytes) => void;
 }): JSX.Element {
   const [asked, pager] = usePages((cursor) => findKeys(table, filter, cursor), version);
   return (
@@ -82,7 +89,7 @@ function Keys({ table, filter, version, chosen, onChoose }: {
   );
 }
 
-function NewKey({ table, onMade, onClose }: { table: string; onMade: (name: Bytes) => void; onClose: () => void }): JSX.Element {
+function NewKey({ table, onMade, onClose }: { table: Source; onMade: (name: Bytes) => void; onClose: () => void }): JSX.Element {
   const [name, setName] = useState('');
   const [type, setType] = useState<KeyType>('string');
   const [ttl, setTtl] = useState('');

@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import { branches as api } from '../api/manager';
 import type { Kept } from '../api/restore';
 import type { Table } from '../api/types';
+import { ChangesAround } from '../data/history';
 import { replacedStates, restoredTable, restoreWindow } from '../derive/restore';
 import { readTime, requestTime } from '../derive/times';
 import { useAsked } from '../live/asked';
@@ -60,6 +61,7 @@ function RestoreForm({ table, others }: { table: Table; others: Table[] }) {
             <Select label={t('inPlace.from')} value={from} onChange={setFrom}
               choices={[{ value: '', text: t('inPlace.fromItself') }, ...others.map(({ name }) => ({ value: name, text: name }))]} />
           </div>
+          <ChangesAround key={source} table={source} at={at} onChoose={setAt} />
           <KeptFields value={kept} onChange={setKept} />
           <footer><Button kind="main" type="submit" disabled={kind === 'invalid' || (kind === 'empty' && !from)}>{t('inPlace')}</Button></footer>
         </form>

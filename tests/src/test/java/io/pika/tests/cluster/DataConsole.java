@@ -144,6 +144,33 @@ record DataConsole(Page page, RespConnection client) {
     assertThat(page.getByText("No keys match")).isVisible();
   }
 
+  /** After the flush. Returns the time that the restore form has chosen. */
+  String findTheMomentBeforeTheFlush() {
+    open("Restore");
+    button("Find flushes").click();
+    button("Just before this").last().click();
+    assertThat(page.locator(".changes")).containsText("undone");
+    assertThat(page.locator(".changes tbody tr").last()).containsText("Flushed all keys");
+    return page.locator("main form input").first().inputValue();
+  }
+
+  void browseThePast(String time) {
+    open("Data");
+    page.getByLabel("As of").fill(time);
+    button("Show the past").click();
+    assertThat(page.locator(".key-list li")).hasCount(TYPES.size() + 1);
+    page.locator(".key-list").getByText("string" + MARKUP).click();
+    button("Show history").click();
+    assertThat(page.locator(".changes")).containsText(MARKUP + "first");
+    assertThat(page.locator("main img")).hasCount(0);
+    page.locator(".changes tr", new Page.LocatorOptions().setHasText("first")).first().getByText("View")
+        .click();
+    assertThat(page.locator(".key-view textarea")).hasValue(MARKUP + "first");
+    assertThat(button("Save").or(button("New key")).or(button("Delete key"))).hasCount(0);
+    button("Back to now").click();
+    assertThat(page.getByText("No keys match")).isVisible();
+  }
+
   void assertTheKeysAreBack() {
     open("Data");
     assertThat(page.locator(".key-list li")).hasCount(TYPES.size() + 1);

@@ -87,6 +87,7 @@ final class ServerlessConsoleIT {
       String beforeFlush = windowEndAfter(page, written);
       assertThat(beforeFlush).matches(".* -0[78]:00");
       data.flushInTheCommandLine();
+      data.browseThePast(data.findTheMomentBeforeTheFlush());
       data.open("Restore");
 
       // Both with its offset and as a plain local time, it means the moment that the form shows.
