@@ -38,6 +38,7 @@ public final class BenchMain implements Runnable {
     bench.addSubcommand(new AppsCommand(surroundings));
     bench.addSubcommand(new TransactionsCommand(surroundings));
     bench.addSubcommand(new SearchCommand(surroundings));
+    bench.addSubcommand(new HistoryCommand(surroundings));
     bench.addSubcommand(new StartCommand(surroundings));
     bench.addSubcommand(new ReplicateCommand(surroundings));
     bench.addSubcommand(new MoveCommand(surroundings));
