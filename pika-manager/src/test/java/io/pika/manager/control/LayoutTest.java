@@ -244,6 +244,20 @@ final class LayoutTest {
   }
 
   @Test
+  void aSlowSpareMayPrewarmWhileTheStoppingWriterHasTime() throws Exception {
+    sim.fillPool(1);
+    sim.node(FIRST).canAwaitSuccessor = true;
+    sim.node(FIRST).stopping = true;
+    sim.run(60_000);
+    assertThat(writers()).containsExactly(FIRST);
+
+    sim.node(FIRST).canAwaitSuccessor = false;
+    sim.run(2_000);
+
+    assertThat(writers()).containsExactly(5);
+  }
+
+  @Test
   void aStoppingWriterWithTimeToSpareServesUntilASuccessorHasStarted() throws Exception {
     sim.node(FIRST).canAwaitSuccessor = true;
     sim.node(FIRST).stopping = true;

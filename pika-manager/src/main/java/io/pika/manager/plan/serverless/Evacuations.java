@@ -40,6 +40,12 @@ final class Evacuations {
         .min(Comparator.comparing(Evacuation::cause));
   }
 
+  /** Whether the node is in the last part of its shutdown-timeout. */
+  boolean exitsSoon(int node) {
+    var heartbeat = statuses.apply(node).heartbeat();
+    return heartbeat.getStopping() && !heartbeat.getCanAwaitSuccessor();
+  }
+
   /** Reasons name no nodes, because tenants may see them. */
   private Optional<Evacuation> of(TableRecord table, NodeRecord node) {
     int id = node.id();

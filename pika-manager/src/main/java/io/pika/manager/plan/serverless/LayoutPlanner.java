@@ -128,11 +128,18 @@ public final class LayoutPlanner {
       add(table, new LayoutStep.Unassign(targets.getFirst(), ""));
     } else if (handover.stage() == Handover.Stage.SAVING && ageMs > SAVE_TIMEOUT_MS) {
       handover.awaited().forEach(source -> add(table, new LayoutStep.Prepared(handover.id(), source)));
-    } else if (ageMs > SHUTDOWN_WARM_TIMEOUT_MS && cause.equals(Optional.of(Cause.SHUTDOWN))) {
+    } else if (cause.equals(Optional.of(Cause.SHUTDOWN)) && ageMs > shutdownWarmTimeoutMs(table, handover)) {
       handover.awaited().forEach(target -> add(table, new LayoutStep.Prepared(handover.id(), target)));
     } else if (ageMs > WARM_TIMEOUT_MS) {
       add(table, new LayoutStep.Unassign(targets.getFirst(), "the target did not prewarm in time"));
     }
+  }
+
+  /** A cold takeover makes clients wait for the rest of the warm-up, so it is put off while the sources can serve. */
+  private long shutdownWarmTimeoutMs(TableRecord table, Handover handover) {
+    boolean urgent = table.ranges().stream().filter(handover::replaces)
+        .anyMatch(range -> evacuations.exitsSoon(range.leader()));
+    return urgent ? SHUTDOWN_WARM_TIMEOUT_MS : WARM_TIMEOUT_MS;
   }
 
   /** A resize comes first, because it replaces the writers anyway. One that lacks nodes does not hold up an evacuation. */
