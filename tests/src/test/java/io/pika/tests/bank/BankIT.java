@@ -65,6 +65,22 @@ final class BankIT {
   }
 
   @Test
+  void onePhaseCommitsKeepTheTotalThroughCrashes() throws IOException {
+    try (TestCluster cluster = TestCluster.of(1).prepare()) {
+      cluster.startAll();
+      cluster.api().post("/tables", Map.of("name", "local", "slots", SLOTS)).good();
+      cluster.awaitTable("local", "");
+      Member node = cluster.nodes().getFirst();
+      run(cluster, List.of(node), "local", Collections.nCopies(FAULTS, new Fault("KILL", _ -> {
+        TestCluster.await("a commit in one phase", BankLoad.TIMEOUT, () -> node.says("/metrics").lines()
+            .anyMatch(line -> line.matches("pika_transaction_one_phase_commits_total [1-9].*")));
+        node.kill();
+        node.start();
+      })));
+    }
+  }
+
+  @Test
   @Soak
   void raftTableKeepsItsTotal(@TempDir Path directory) throws IOException {
     assumeTrue(EtcdCluster.program().isPresent(), "etcd is not installed (Debian: etcd-server)");
