@@ -144,7 +144,11 @@ class PeerWriteStallTest {
     untaken.set(0);
     get(1, 1);
     session.batchEnd();
-    await().until(() -> answered.size() == 2);
+    await().until(() -> {
+      // The first request may use up the loop's turn.
+      turn();
+      return answered.size() == 2;
+    });
   }
 
   @Test
