@@ -85,6 +85,20 @@ class ImageTest {
   }
 
   @Test
+  void theRootOfALargeLayerComesWithItsLastIndexPages() throws Exception {
+    fold(IntStream.range(0, 40_000));
+    fold(IntStream.of(20_000));
+    BlockStore cold = model.coldBlocks(8 << 20, 8 << 20);
+    ImageReader reader = new ImageReader(cold, model.image);
+    reader.warmLargeRoots();
+    assertThat(usage(cold).gets()).isOne();
+    model.assertGet(reader, 0, key(0));
+    assertThat(usage(cold).gets()).as("also the small layer's root, and a chunk").isEqualTo(3);
+    model.assertGet(reader, 0, key(39_000));
+    assertThat(usage(cold).gets()).isEqualTo(4);
+  }
+
+  @Test
   void scansReadAheadInBothDirections() throws Exception {
     fold(IntStream.range(0, 4000));
     BlockStore cold = model.coldBlocks(0, 1 << 20);

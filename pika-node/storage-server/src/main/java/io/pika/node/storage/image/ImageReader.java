@@ -146,6 +146,12 @@ public final class ImageReader {
     }
   }
 
+  /** Loads the roots of the large layers in parallel. A lookup there needs more requests in sequence than in a small layer. */
+  public void warmLargeRoots() throws StorageException {
+    blocks.prefetch(layers.stream().map(this::open).filter(LayerReader::isLarge)
+        .<Callable<?>>map(reader -> reader::root).toList());
+  }
+
   private static long warm(LayerReader reader, IndexNode node, long budgetBytes) throws StorageException {
     long usedBytes = node.heapBytes();
     for (int i = 0; !node.isLeaf() && i < node.entries().size() && usedBytes < budgetBytes; i++) {

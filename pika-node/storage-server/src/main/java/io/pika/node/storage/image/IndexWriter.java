@@ -19,6 +19,7 @@ final class IndexWriter {
   private static final int PAGE_BYTES = 32 << 10;
   /** So many pages are written side by side, so that one GET can load them. */
   private static final int BATCH_PAGES = 16;
+  static final int BATCH_BYTES = BATCH_PAGES * PAGE_BYTES;
 
   private final PackWriter packs;
   private final List<IndexPage> full = new ArrayList<>();

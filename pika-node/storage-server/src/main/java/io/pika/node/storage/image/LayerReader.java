@@ -17,6 +17,9 @@ import java.util.List;
 
 /** Reads the index pages and chunks of one layer through the memory caches. One thread. */
 final class LayerReader {
+  /** From about this size, a layer's index has pages below its root, whatever the size of its values. */
+  private static final long LARGE_RAW_BYTES = 32 << 20;
+
   private final BlockStore blocks;
   private final BlockReader reader;
   private final Layer layer;
@@ -30,7 +33,17 @@ final class LayerReader {
   }
 
   IndexNode root() throws StorageException {
-    return layer.hasUnlayered() ? IndexNode.rootOf(layer.getUnlayered()) : page(layer.getRoot());
+    return layer.hasUnlayered() ? IndexNode.rootOf(layer.getUnlayered()) : page(layer.getRoot(), rootRange());
+  }
+
+  boolean isLarge() { return layer.getRawBytes() >= LARGE_RAW_BYTES; }
+
+  /** The last batch of index pages lies just before the root, so one GET loads both. */
+  private BlockReader.Range rootRange() {
+    BlockReader.Range root = BlockReader.Range.of(layer.getRoot());
+    return isLarge() && indexAccess.fillsCache()
+        ? new BlockReader.Range(Math.max(0, root.from() - IndexWriter.BATCH_BYTES), root.to())
+        : root;
   }
 
   IndexNode page(BlockRef block) throws StorageException {

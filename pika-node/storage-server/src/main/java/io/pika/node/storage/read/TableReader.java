@@ -136,6 +136,11 @@ public final class TableReader implements AutoCloseable {
     new ImageReader(blocks, manifests.at(table.get(), offset).getImage()).warm();
   }
 
+  /** Starts on the index of a large image, while the node that has attached prepares its first read. */
+  public void warmLargeRoots(long offset) throws StorageException {
+    new ImageReader(blocks, manifests.at(table.get(), offset).getImage()).warmLargeRoots();
+  }
+
   /** A failure after the first row only ends the reply. The client meets it again if it needs the next row. */
   private boolean readRows(At at, RowSink rows, RowRead read) throws StorageException {
     return withManifest(at.walOffset(), manifest -> {

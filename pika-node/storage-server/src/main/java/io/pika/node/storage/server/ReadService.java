@@ -242,16 +242,19 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
       boolean complete = executeAndReport(table, header, keys, rows);
       boolean cached = table.reader.misses() == misses;
       read.finish(rows.finish(ReadEnd.newBuilder().setComplete(complete).setCached(cached)));
-      // After the reply, and only on a server that has shown to be cold.
-      if (!cached && header.getOperation() != ReadOperation.READ_CHANGES && table.claimIndexWarming()) {
-        warmIndex(table.reader, header);
-      }
+      warmIndex(table, header, cached);
     }
   }
 
-  private static void warmIndex(TableReader reader, ReadHeader header) {
+  /** After the reply. Only a server that has shown to be cold loads the whole index. */
+  private static void warmIndex(OpenTables.Handle table, ReadHeader header, boolean cached) {
     try {
-      reader.warmIndex(header.getWalOffset());
+      if (header.getOperation() == ReadOperation.READ_ATTACH) {
+        table.reader.warmLargeRoots(header.getWalOffset());
+      } else if (!cached && header.getOperation() != ReadOperation.READ_CHANGES
+          && table.claimIndexWarming()) {
+        table.reader.warmIndex(header.getWalOffset());
+      }
     } catch (StorageException e) {
       LOG.debug("Cannot load the index of table {} in advance", header.getTable(), e);
     }
