@@ -1,5 +1,9 @@
 package io.pika.node.history;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import io.pika.node.storage.StorageException;
+import io.pika.node.fairness.Share;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -20,6 +24,7 @@ import java.util.function.Supplier;
 
 /** What the PKCHANGES calls of a node share. It keeps no state for a consumer between calls. Thread-safe. */
 public final class ChangeFeed implements MeterBinder, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
   /** A running read holds up to about 10 MB. */
   private static final int THREADS = Math.clamp(Runtime.getRuntime().maxMemory() >> 25, 4, 32);
   private static final int MAX_QUEUED = 1 << 16;
@@ -32,7 +37,7 @@ public final class ChangeFeed implements MeterBinder, AutoCloseable {
   final LogWatches watches;
   final LongAdder delivered = new LongAdder();
   final LongAdder staleCursors = new LongAdder();
-  /** The rest of a page, for the call that continues where the last one stopped. */
+  /** The rest of a page and the next page, for the call that continues where the last one stopped. */
   final Cache<PageStart, ChangePage.Found> pages = Caffeine.newBuilder()
       .expireAfterWrite(Duration.ofSeconds(5))
       .maximumWeight(Runtime.getRuntime().maxMemory() / 16)
@@ -58,6 +63,19 @@ public final class ChangeFeed implements MeterBinder, AutoCloseable {
         new ChangeReader(this, log, query, new ChangeCursors(clusterSecret, log), readable));
     call.start();
     return call;
+  }
+
+  /** Fetches a page while its consumer works through the previous one. If that fails, the consumer's own read reports why. */
+  void readAhead(Table table, PageStart next, long end) {
+    boolean _ = queue.offer(Share.of(topology, table.id()), () -> {
+      try {
+        if (source.read(table, next.start(), end) instanceof ChangePage.Found page) {
+          pages.put(next, page);
+        }
+      } catch (StorageException e) {
+        LOG.debug("Cannot read the changes of table {} in advance", table.id(), e);
+      }
+    });
   }
 
   @Override

@@ -78,7 +78,11 @@ final class ChangeReader {
     while (offset() < end && !isFull()) {
       Position from = requireNonNull(position);
       ChangePage kept = removeKeptPage(from);
-      take(table, kept == null ? feed.source.read(table, from, end) : kept);
+      ChangePage page = kept == null ? feed.source.read(table, from, end) : kept;
+      take(table, page);
+      if (endsWithinPage && page instanceof ChangePage.Found found && found.next().offset() < end) {
+        feed.readAhead(table, new ChangeFeed.PageStart(log, found.next()), end);
+      }
     }
   }
 
