@@ -7,7 +7,6 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
-import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.pika.core.topology.Topology;
 import io.pika.node.server.connection.ClientConnection;
@@ -56,7 +55,7 @@ public final class HttpApi implements ClientServer.Protocol, MeterBinder {
         super.channelRead(context, bytes);
       }
     };
-    client.channel().pipeline().addLast(decoder, new HttpResponseEncoder(), http);
+    client.channel().pipeline().addLast(decoder, new Response.Encoder(), http);
     connections.increment();
     client.channel().closeFuture().addListener(_ -> connections.decrement());
   }

@@ -1,5 +1,8 @@
 package io.pika.node.server.http;
 
+import java.nio.charset.StandardCharsets;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
@@ -25,8 +28,8 @@ record Response(HttpResponseStatus status, AsciiString type, Bytes body) {
   private static final String METHODS = "GET, HEAD, POST, PUT, OPTIONS";
   private static final AsciiString ANY = AsciiString.cached("*");
   private static final AsciiString SYNC_TOKEN = AsciiString.cached("upstash-sync-token");
-  private static final AsciiString CONTENT_TYPE_OPTIONS = AsciiString.cached("x-content-type-options");
-  private static final AsciiString NOSNIFF = AsciiString.cached("nosniff");
+  private static final byte[] CONSTANT_HEADERS = "cache-control: no-store\r\nx-content-type-options: nosniff\r\n"
+      .getBytes(StandardCharsets.US_ASCII);
   /** No header holds text from a request. */
   private static final HttpHeadersFactory HEADERS = DefaultHttpHeadersFactory.headersFactory()
       .withValidation(false);
@@ -40,7 +43,7 @@ record Response(HttpResponseStatus status, AsciiString type, Bytes body) {
     FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status,
         Unpooled.wrappedBuffer(body.array()), HEADERS.newHeaders(), EmptyHttpHeaders.INSTANCE);
     // Reads are consistent without the sync token, but clients expect a new one after each write.
-    HttpHeaders headers = common(response, type)
+    HttpHeaders headers = response.headers().add(HttpHeaderNames.CONTENT_TYPE, type)
         .add(HttpHeaderNames.CONTENT_LENGTH, AsciiString.of(Integer.toString(body.size())))
         .add(SYNC_TOKEN, AsciiString.of(Long.toHexString(ThreadLocalRandom.current().nextLong())));
     if (forBrowser) {
@@ -62,13 +65,20 @@ record Response(HttpResponseStatus status, AsciiString type, Bytes body) {
   /** The head of server-sent events, which end with the connection. */
   static HttpResponse eventStream() {
     HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK, HEADERS);
-    common(response, HttpHeaderValues.TEXT_EVENT_STREAM).add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, ANY)
+    response.headers().add(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.TEXT_EVENT_STREAM)
+        .add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, ANY)
         .add(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE).add("x-accel-buffering", "no");
     return response;
   }
 
-  private static HttpHeaders common(HttpResponse response, AsciiString type) {
-    return response.headers().add(HttpHeaderNames.CONTENT_TYPE, type)
-        .add(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE).add(CONTENT_TYPE_OPTIONS, NOSNIFF);
+  /** Adds the headers that all final responses have, in one write. */
+  static final class Encoder extends HttpResponseEncoder {
+    @Override
+    protected void encodeHeaders(HttpHeaders headers, ByteBuf out) {
+      if (!headers.isEmpty()) {
+        super.encodeHeaders(headers, out);
+        out.writeBytes(CONSTANT_HEADERS);
+      }
+    }
   }
 }

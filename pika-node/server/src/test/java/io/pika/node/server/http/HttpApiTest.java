@@ -199,7 +199,8 @@ class HttpApiTest {
   void preflightHeadContinueAndChunksWork() throws IOException {
     assertThat(
         http.send("OPTIONS /pipeline HTTP/1.1\r\nOrigin: https://app.example\r\n\r\n").read().headers())
-        .containsEntry("access-control-allow-origin", "*").containsKey("access-control-allow-headers");
+        .containsEntry("access-control-allow-origin", "*").containsKey("access-control-allow-headers")
+        .containsEntry("cache-control", "no-store").containsEntry("x-content-type-options", "nosniff");
     assertThat(http.send("HEAD /ping?_token=" + TOKEN + " HTTP/1.1\r\n\r\n").readHead().status())
         .isEqualTo(200);
     http.send("PUT /set/k?_token=" + TOKEN
