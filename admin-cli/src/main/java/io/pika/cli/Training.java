@@ -91,6 +91,7 @@ final class Training {
       ask(description.ports());
       COMMANDS.forEach(this::command);
       wakeTwice(cluster, description);
+      browse(cluster, description);
     } finally {
       stop(cluster, description);
       cluster.dir().purge();
@@ -106,10 +107,18 @@ final class Training {
       useServerlessTable(description.basePort());
       command(List.of("table", "suspend", "lazy"));
       useServerlessTable(description.basePort());
+      browse(cluster, description);
     } finally {
       cluster.stop(new Member.Standalone(), PATIENCE);
       cluster.dir().purge();
     }
+  }
+
+  /** The first request of the console's data browser. */
+  private static void browse(LocalCluster cluster, ClusterDir.Description description)
+      throws IOException, ApiException, InterruptedException {
+    cluster.api(description).post("/tables/lazy/query",
+        Map.of("commands", List.of(List.of("SCAN", "0", "MATCH", "*", "WITHTYPE"))));
   }
 
   private static int freeBase() throws LocalTrouble {
