@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The HTTP API beside RESP, and the data browser on a large table. It prints the figures of docs/performance.md. */
+/** The HTTP API beside RESP, and the data browser on a large table. It prints the figures of docs/http-api.md. */
 @Soak
 final class DeveloperSpeedIT {
   private static final String TABLE = "acme/db0";

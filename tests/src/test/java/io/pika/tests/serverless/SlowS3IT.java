@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Encrypted tables on MinIO, with latency added to each request. It prints the figures of docs/performance.md. */
+/** Encrypted tables on MinIO, with latency added to each request. It prints the figures of docs/s3.md. */
 @Soak
 class SlowS3IT {
   /** A tenant may have 128 active tables. */
