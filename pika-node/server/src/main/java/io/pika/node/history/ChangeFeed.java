@@ -1,9 +1,5 @@
 package io.pika.node.history;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.pika.node.storage.StorageException;
-import io.pika.node.fairness.Share;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -13,6 +9,8 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
 import io.pika.node.fairness.FairExecutor;
+import io.pika.node.fairness.Share;
+import io.pika.node.storage.StorageException;
 import io.pika.node.storage.format.ChangeRows;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -21,6 +19,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What the PKCHANGES calls of a node share. It keeps no state for a consumer between calls. Thread-safe. */
 public final class ChangeFeed implements MeterBinder, AutoCloseable {
