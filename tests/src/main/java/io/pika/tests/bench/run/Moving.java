@@ -37,11 +37,12 @@ public final class Moving {
    * @param after while the source deletes its copy
   * @param cpuSeconds of the servers, from the start of the move to the end of that period
   * @param writtenBytes to their disks in the same time
+  * @param stolenCores what the host of a virtual machine took from it, on average in the same time
   * @param errors that clients got; what they try again by themselves is none
    * @param firstError empty: there was none
    */
   public record Findings(String name, double seconds, long bytes, Histogram before, Histogram during,
-      Histogram after, double cpuSeconds, long writtenBytes,
+      Histogram after, double cpuSeconds, long writtenBytes, double stolenCores,
       long errors, String firstError) {
     public Histogram duringAndAfter() {
       Histogram both = during.copy();
@@ -76,6 +77,7 @@ public final class Moving {
       Thread.sleep(plan.before());
       Histogram before = clients.latency();
       ProcessFigures start = server.figures();
+      double stolenBefore = ProcessFigures.stolenSeconds();
       long startNs = System.nanoTime();
       timeline.accept("the move begins");
       move.carryOut();
@@ -84,10 +86,11 @@ public final class Moving {
       Histogram during = clients.latency();
       Thread.sleep(plan.after());
       ProcessFigures end = server.figures();
+      double stolenCores = (ProcessFigures.stolenSeconds() - stolenBefore) * 1e9 / (System.nanoTime() - startNs);
       return new Findings(server.name(), seconds, (long) plan.keys() * plan.valueBytes(), before, during,
           clients.latency(),
-          end.cpuSeconds() - start.cpuSeconds(), end.writtenBytes() - start.writtenBytes(), clients.errors(),
-          clients.firstError());
+          end.cpuSeconds() - start.cpuSeconds(), end.writtenBytes() - start.writtenBytes(), stolenCores,
+          clients.errors(), clients.firstError());
     }
   }
 }

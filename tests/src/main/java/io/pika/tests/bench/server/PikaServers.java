@@ -233,7 +233,7 @@ public final class PikaServers implements AutoCloseable {
   public void await(AdminApi api, AdminApi.Answer order) throws IOException, InterruptedException {
     long job = order.good().get("id").asLong();
     while (true) {
-      JsonNode now = api.get("/jobs/" + job).good();
+      JsonNode now = api.get("/jobs/" + job + "?wait=1").good();
       switch (now.get("status").asString()) {
         case "done" -> {
           return;
