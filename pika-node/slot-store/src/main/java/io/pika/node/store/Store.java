@@ -189,7 +189,7 @@ public final class Store implements AutoCloseable {
     reclaimer = new SpaceReclaimer(
         new SpaceReclaimer.Checkpoints(() -> log().endPosition(), this::diskBytes, this::flush), compactor,
         engine.maintenance(), options);
-    flusher = new Flusher(engine, compactor, reclaimer, locks, options, from, drops::finish);
+    flusher = new Flusher(engine, compactor, reclaimer, locks, options, admission, from, drops::finish);
     NodeLog.Opened opened = Replay.recover(this, options.log().acceptDamage(),
         (position, replay) -> NodeLog.open(disk, directory.log(),
             directory.identity().storeId(), options.log(), position, replay));

@@ -1,5 +1,6 @@
 package io.pika.node.store.flush;
 
+import io.pika.node.admission.AdmissionController;
 import io.pika.node.log.LogException;
 import io.pika.node.log.NodeLog;
 import io.pika.node.store.api.StoreOptions;
@@ -65,6 +66,7 @@ public final class Flusher {
   private final DirtySlots dirty = new DirtySlots();
   private final CommitGate gate = new CommitGate();
   private final WriteStallController room;
+  private final FlushPause pause;
   private final Prerequisite prerequisite;
 
   /** Held during a round, and by whoever must not meet one. Taken before slot locks. Fair, since one round may follow the other for ever. */
@@ -105,7 +107,7 @@ public final class Flusher {
   }
 
   public Flusher(StorageEngine engine, Compactor compactor, SpaceReclaimer reclaimer, StripedLocks locks,
-      StoreOptions options,
+      StoreOptions options, AdmissionController admission,
       long applied,
       Prerequisite prerequisite) {
     this.prerequisite = prerequisite;
@@ -115,6 +117,7 @@ public final class Flusher {
     this.locks = locks;
     this.options = options;
     this.room = new WriteStallController(options, System::nanoTime);
+    this.pause = new FlushPause(admission, options.flushInterval());
     this.durable = applied;
     this.trimmed = applied;
     this.written = applied;
@@ -209,7 +212,9 @@ public final class Flusher {
   private void run(NodeLog log) {
     while (awaitWork(log)) {
       try {
+        long began = System.nanoTime();
         goOn(log);
+        pause.flushed(began, System.nanoTime());
         trouble = null;
         room.failing(false);
       } catch (LogException e) {
@@ -283,9 +288,11 @@ public final class Flusher {
       return FOR_EVER;
     }
     long now = System.nanoTime();
-    long usual = dirty.isAwaited() ? interval : INTERVALS_UNTIL_OLD * interval;
+    boolean isAwaited = dirty.isAwaited();
+    long usual = isAwaited ? interval : INTERVALS_UNTIL_OLD * interval;
     long old = dirty.oldest() < oldBefore ? 0 : usual;
-    return Math.max(Math.min(interval, old - (now - since)), patientUntilNanos - now);
+    long notBefore = Math.max(patientUntilNanos - now, isAwaited ? 0 : pause.nanosLeft(now));
+    return Math.max(Math.min(interval, old - (now - since)), notBefore);
   }
 
   /** One round with all slots, on this thread; before it the one that failed, if there is one. */
