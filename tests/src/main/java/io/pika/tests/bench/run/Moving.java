@@ -86,7 +86,8 @@ public final class Moving {
       Histogram during = clients.latency();
       Thread.sleep(plan.after());
       ProcessFigures end = server.figures();
-      double stolenCores = (ProcessFigures.stolenSeconds() - stolenBefore) * 1e9 / (System.nanoTime() - startNs);
+      double stolenCores = (ProcessFigures.stolenSeconds() - stolenBefore) * 1e9
+          / (System.nanoTime() - startNs);
       return new Findings(server.name(), seconds, (long) plan.keys() * plan.valueBytes(), before, during,
           clients.latency(),
           end.cpuSeconds() - start.cpuSeconds(), end.writtenBytes() - start.writtenBytes(), stolenCores,
