@@ -3,6 +3,7 @@ package io.pika.node.wal.transport;
 import io.pika.node.wal.state.MemberId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -19,10 +20,15 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The leader's thread for one follower: sends entries, heartbeats or a snapshot, one request at a time. Ratis's default appender can
@@ -32,6 +38,7 @@ import org.apache.ratis.statemachine.SnapshotInfo;
  * take CPU and disk from the members that clients wait for. It gets them at once when a commit is late.
  */
 final class FollowerAppender extends LogAppenderBase {
+  private static final Logger LOGGER = LoggerFactory.getLogger(FollowerAppender.class);
   private static final Duration RETRY = Duration.ofMillis(100);
   private static final Duration BULK_INTERVAL = Duration.ofMillis(50);
   private static final Duration LATE_COMMIT = Duration.ofMillis(5);
@@ -41,6 +48,8 @@ final class FollowerAppender extends LogAppenderBase {
   private boolean reachable = true;
   private final RaftRpc rpc;
   private final int node;
+  private final int maxBatchBytes;
+  private String loggedFailure = "";
   private boolean spare;
   private long sentNanos;
 
@@ -48,6 +57,8 @@ final class FollowerAppender extends LogAppenderBase {
     super(server, leader, follower);
     this.rpc = rpc;
     this.node = MemberId.parse(follower.getId().toString()).node();
+    this.maxBatchBytes = RaftServerConfigKeys.Log.Appender
+        .bufferByteLimit(server.getRaftServer().getProperties()).getSizeInt();
   }
 
   @Override
@@ -66,11 +77,32 @@ final class FollowerAppender extends LogAppenderBase {
       if (spare) {
         awaitBulk();
       }
-      SnapshotInfo snapshot = shouldInstallSnapshot();
-      reachable = snapshot == null ? sendEntries() : sendSnapshot(snapshot);
+      reachable = send();
       if (!reachable) {
+        checkJoinTimeout();
         Thread.sleep(RETRY);
       }
+    }
+  }
+
+  /** Must not fail: Ratis does not replace the thread of a member that is still joining, and the membership change would never end. */
+  private boolean send() throws InterruptedException {
+    try {
+      SnapshotInfo snapshot = shouldInstallSnapshot();
+      return snapshot == null ? sendEntries() : sendSnapshot(snapshot);
+    } catch (IOException | RuntimeException failure) {
+      if (isRunning() && !failure.toString().equals(loggedFailure)) {
+        loggedFailure = failure.toString();
+        LOGGER.warn("Cannot send the raft log to node {}, and will try again: {}", node, loggedFailure);
+      }
+      return false;
+    }
+  }
+
+  /** Ratis gives up on a silent new member only while the group is idle, or on this call, which acknowledges nothing. */
+  private void checkJoinTimeout() {
+    if (isRunning() && getLeaderState().isFollowerBootstrapping(getFollower())) {
+      getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
   }
 
@@ -87,9 +119,11 @@ final class FollowerAppender extends LogAppenderBase {
 
   private boolean sendEntries() throws IOException {
     long newest = getRaftLog().getNextIndex() - 1;
-    AppendEntriesRequestProto request = newAppendEntriesRequest(CallId.getAndIncrement(), !reachable);
+    AppendEntriesRequestProto request = reachable && getHeartbeatWaitTimeMs() > 0
+        ? nextBatch()
+        : newAppendEntriesRequest(CallId.getAndIncrement(), true);
     // After a step-down the log may have changed while the request was built.
-    if (request == null || !isRunning()) {
+    if (!isRunning()) {
       return true;
     }
     resetHeartbeatTrigger();
@@ -111,6 +145,32 @@ final class FollowerAppender extends LogAppenderBase {
           && !getLeaderState().isFollowerBootstrapping(getFollower());
     }
     return onReply(request.getEntriesList(), reply);
+  }
+
+  /** A snapshot may purge the entries at any time. Ratis's own batch buffer is unusable after such a failed read. */
+  private AppendEntriesRequestProto nextBatch() throws IOException {
+    long first = getFollower().getNextIndex();
+    TermIndex previous = getPrevious(first);
+    if (previous == null && first > RaftLog.LEAST_VALID_LOG_INDEX
+        && first != getFollower().getSnapshotIndex() + 1) {
+      throw new IOException("entry " + (first - 1) + " has been purged");
+    }
+    List<LogEntryProto> entries = new ArrayList<>();
+    long end = getRaftLog().getNextIndex();
+    long bytes = 0;
+    for (long index = first; index < end; index++) {
+      LogEntryProto entry = getRaftLog().get(index);
+      if (entry == null) {
+        throw new IOException("entry " + index + " has been purged");
+      }
+      bytes += entry.getSerializedSize();
+      if (!entries.isEmpty() && (bytes > maxBatchBytes || getHeartbeatWaitTimeMs() <= 0)) {
+        break;
+      }
+      entries.add(entry);
+    }
+    return getLeaderState().newAppendEntriesRequestProto(getFollower(), entries, previous,
+        CallId.getAndIncrement());
   }
 
   /** The commit index lags the replies, so it alone would rarely single out the slower of two followers. */

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.slf4j.LoggerFactory;
 
-/** WAL servers in this JVM, with group 1 founded by nodes 1 to 3. Every start uses new ports, behind proxies that can stall. */
+/** WAL servers in this JVM, with group 1 founded by nodes 1 to 3 by default. Every start uses new ports, behind proxies that can stall. */
 final class WalCluster implements AutoCloseable {
   static final Credentials PLAIN = new Credentials("the-secret-of-the-test", null);
   static final long LIMIT_BYTES = 64 << 20;
@@ -53,6 +53,8 @@ final class WalCluster implements AutoCloseable {
   final Wal wal;
   private final Path root;
   private final Credentials credentials;
+  private final List<Integer> founders;
+  private final Duration snapshotInterval;
   private final ServiceChannels channels;
   private final WalClient client;
   private final Map<Integer, Node> nodes = new ConcurrentHashMap<>();
@@ -64,16 +66,23 @@ final class WalCluster implements AutoCloseable {
   }
 
   WalCluster(Path root, Credentials credentials) throws IOException {
+    this(root, credentials, FOUNDERS, Duration.ZERO);
+  }
+
+  WalCluster(Path root, Credentials credentials, List<Integer> founders, Duration snapshotInterval)
+      throws IOException {
     LoggerContext logs = (LoggerContext) LoggerFactory.getILoggerFactory();
     logs.getLogger("org.apache.ratis").setLevel(Level.OFF);
     logs.getLogger("io.grpc").setLevel(Level.WARN);
     logs.getLogger("io.pika.node.wal").setLevel(Level.INFO);
     this.root = root;
     this.credentials = credentials;
+    this.founders = founders;
+    this.snapshotInterval = snapshotInterval;
     channels = new ServiceChannels(topology, credentials);
     client = new WalClient(topology, channels);
     wal = client.group(1);
-    members(FOUNDERS);
+    members(founders);
   }
 
   void start(int... ids) throws IOException {
@@ -92,7 +101,7 @@ final class WalCluster implements AutoCloseable {
     int raftPort = FreePort.any();
     WalServer server = WalServer.start(new WalServer.Options(id, directory(id),
         new InetSocketAddress(host, raftPort), topology, own, LIMIT_BYTES),
-        new GroupSupervisor.Intervals(Duration.ofMillis(100), Duration.ZERO));
+        new GroupSupervisor.Intervals(Duration.ofMillis(100), snapshotInterval));
     ServiceRules rules = new ServiceRules(own.secret(), "test", topology, new RefusalCounters());
     ServiceServer service = new ServiceServer(new InetSocketAddress(host, 0), own.tls(), rules,
         server.services(), server.appendStreams(rules));
@@ -129,7 +138,7 @@ final class WalCluster implements AutoCloseable {
   void members(List<Integer> members, WalGroup.Recovery recovery) {
     topology.apply(new TopologyChange(topology.version() + 1, 0, false, List.of(), List.of(), List.of(),
         List.of(), List.of(),
-        new ClusterConfig(FeatureLevel.MAX, List.of(new WalGroup(1, FOUNDERS, members, recovery)))));
+        new ClusterConfig(FeatureLevel.MAX, List.of(new WalGroup(1, founders, members, recovery)))));
   }
 
   Path directory(int id) {
