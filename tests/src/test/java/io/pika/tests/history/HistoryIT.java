@@ -128,6 +128,20 @@ class HistoryIT {
   }
 
   @Test
+  void aSmallCollectionIsReportedWithoutItsIndexRows() throws IOException {
+    FeedCopy copy = new FeedCopy();
+    for (String command : List.of("RPUSH l a b c d e", "LREM l 0 c", "RPUSH m a b c d", "LINSERT m AFTER b x",
+        "LTRIM m 1 3", "COPY l n", "LPOP l", "SORT m ALPHA STORE o", "ZADD z 1 a 2 b 3 c", "ZREM z b",
+        "ZINCRBY z 5 a",
+        "SADD s a b c", "SREM s b", "HSET h 0 a 1 b 2 c", "HEXPIRE h 900 FIELDS 1 1",
+        "HPERSIST h FIELDS 1 1")) {
+      write(command);
+      Map<String, String> source = Contents.of(client);
+      assertThat(copy.contents(client)).as(command).isEqualTo(source);
+    }
+  }
+
+  @Test
   void aCopyAndThePastEqualTheirSources() throws IOException {
     RandomWrites writes = new RandomWrites(new Random(Sizes.seed("HistoryIT")));
     FeedCopy copy = new FeedCopy();

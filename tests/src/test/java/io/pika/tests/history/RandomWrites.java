@@ -23,7 +23,7 @@ record RandomWrites(Random random) {
   private static final List<String> OTHERS = List
       .of("""
           SET k# #|SET k# # PX 1#|SETEX k# 900# v|INCR k#|APPEND k# #|MSET k# a k# b|GETDEL k#|PERSIST k#|HSET h# # #|HDEL h# #|HPEXPIRE h# 1# FIELDS 1 #|\
-          LPUSH l# # #|RPOP l#|LTRIM l# 1 4|LREM l# 0 #|SADD s# # #|SPOP s#|SMOVE s# s# #|SUNIONSTORE s# s# s#|ZADD z# -#.5 # # #|ZPOPMIN z#|\
+          LPUSH l# # #|RPOP l#|LTRIM l# 1 4|LREM l# 0 #|LINSERT l# AFTER # x|SADD s# # #|SPOP s#|SMOVE s# s# #|SUNIONSTORE s# s# s#|ZADD z# -#.5 # # #|ZPOPMIN z#|\
           ZREMRANGEBYRANK z# 2 -1|JSON.SET j# $ {"n":#}|JSON.NUMINCRBY j# $.n 1|XTRIM x# MAXLEN 1|RENAME h# h#|RENAME z# other|COPY l# l# REPLACE|\
           DEL h# l# s#|UNLINK z# p# x# b#|PEXPIRE l# 1#|EXPIRE z# 900#|EVAL redis.call('HSET',KEYS[1],0,'y#');redis.call('LSET','l#',0,'y#') 1 h#"""
           .split("\\|", -1));

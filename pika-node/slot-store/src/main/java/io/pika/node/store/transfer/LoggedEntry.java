@@ -39,7 +39,9 @@ public final class LoggedEntry {
     return switch (entry[0]) {
       case Entry.HASH ->
         Reply.array(all.flatMap(row -> Stream.of(rows.name(row), rows.value(row))).map(Reply::bulk).toList());
-      case Entry.LIST -> Reply.array(all.map(row -> Reply.bulk(rows.value(row))).toList());
+      // After an insertion or removal in the middle, rows with position counts follow the elements.
+      case Entry.LIST ->
+        Reply.array(all.limit(Layout.sizeOf(entry)).map(row -> Reply.bulk(rows.value(row))).toList());
       case Entry.SET -> Reply.array(all.map(row -> from(rows.name(row), Integer.BYTES)).toList());
       case Entry.ZSET -> Reply.array(all.map(rows::name).filter(name -> name[0] == PackedEntry.SCORE_ROW)
           .flatMap(name -> Stream.of(from(name, PackedEntry.SCORE_PREFIX_BYTES), score(name))).toList());
