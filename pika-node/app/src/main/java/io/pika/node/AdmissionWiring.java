@@ -15,6 +15,9 @@ import java.util.stream.StreamSupport;
 
 /** Connects a node's admission controller to its settings, its event loops and the manager. */
 final class AdmissionWiring {
+  /** Timely event loops do not show what background work costs the disk and the other processes on the machine. */
+  private static final double MAX_MACHINE_SHARE = 0.25;
+
   private AdmissionWiring() {}
 
   static void follow(Settings settings, AdmissionController admission) {
@@ -31,7 +34,8 @@ final class AdmissionWiring {
         isSet(settings, NodeSettings.REPL_COPY_LATENCY) && !isSet(settings, NodeSettings.BACKGROUND_LATENCY)
             ? NodeSettings.REPL_COPY_LATENCY
             : NodeSettings.BACKGROUND_LATENCY);
-    admission.configure(new AdmissionPolicy(target, settings.get(NodeSettings.BACKGROUND_MIN_CPU) / 100.0));
+    admission.configure(new AdmissionPolicy(target, settings.get(NodeSettings.BACKGROUND_MIN_CPU) / 100.0,
+        MAX_MACHINE_SHARE * Runtime.getRuntime().availableProcessors()));
     admission.limitBytes(WorkKind.COPY, settings.get(NodeSettings.REPL_COPY_RATE));
     admission.limitBytes(WorkKind.VERIFICATION, settings.get(NodeSettings.REPL_COMPARE_RATE));
   }

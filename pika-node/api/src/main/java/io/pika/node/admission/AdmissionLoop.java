@@ -70,8 +70,10 @@ public final class AdmissionLoop implements AutoCloseable {
   private void probeUntilReview() throws InterruptedException {
     for (long ms = 0; ms < REVIEW_MS; ms += PROBE_MS) {
       probes.forEach(Probe::send);
+      long dueAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PROBE_MS);
       pause(PROBE_MS);
-      long longest = 0;
+      // Probes leave only while this thread has a core, which it then frees for them. So its own wait counts too.
+      long longest = System.nanoTime() - dueAt;
       for (Probe probe : probes) {
         longest = Math.max(longest, probe.delayNanos());
       }

@@ -32,7 +32,7 @@ final class CpuShare {
     } else if (cores < HEADROOM * usedCores) {
       cores *= GROWTH;
     }
-    cores = Math.max(cores, policy.minCores());
+    cores = Math.max(Math.min(cores, policy.maxCores()), policy.minCores());
   }
 
   /** The next work starts at the minimum, because its code may be cold and the load may have changed. */

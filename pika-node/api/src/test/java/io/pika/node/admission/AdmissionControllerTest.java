@@ -23,7 +23,7 @@ class AdmissionControllerTest {
   private final AdmissionController controller = new AdmissionController(() -> now);
 
   AdmissionControllerTest() {
-    controller.configure(new AdmissionPolicy(Duration.ofMillis(1), 0.05));
+    controller.configure(new AdmissionPolicy(Duration.ofMillis(1), 0.05, 1));
   }
 
   /** Returns the cores that the first kind used in ten seconds. The loops' delay is a function of its share. */
@@ -74,6 +74,16 @@ class AdmissionControllerTest {
   }
 
   @Test
+  void timelyLoopsRaiseTheShareOnlyToTheMaximum() {
+    controller.configure(new AdmissionPolicy(Duration.ofMillis(1), 0.05, 0.5));
+    run(_ -> 0, WorkKind.COPY);
+    assertThat(run(_ -> 0, WorkKind.COPY)).isCloseTo(0.5, within(0.01));
+    assertThat(run(_ -> 0, WorkKind.COPY, WorkKind.BACKUP)).isCloseTo(0.25, within(0.01));
+    controller.configure(new AdmissionPolicy(Duration.ofMillis(1), 0.8, 0.5));
+    assertThat(run(_ -> 0, WorkKind.COPY)).as("the operator's minimum wins").isCloseTo(0.8, within(0.01));
+  }
+
+  @Test
   void aSecondKindHalvesTheShareOfTheFirst() {
     run(cores -> cores > 0.4 ? 5 * MS : 0, WorkKind.COPY);
     controller.servedClients(Duration.ofSeconds(1));
@@ -88,7 +98,7 @@ class AdmissionControllerTest {
     assertThat(runSaturated(WorkKind.COPY)).isEqualTo(1);
     assertThat(controller.needsProbes()).isFalse();
     hasClients = true;
-    controller.configure(new AdmissionPolicy(Duration.ZERO, 0.05));
+    controller.configure(new AdmissionPolicy(Duration.ZERO, 0.05, 1));
     assertThat(runSaturated(WorkKind.COPY)).isEqualTo(1);
     assertThat(reported()).isEmpty();
   }

@@ -38,7 +38,8 @@ public final class BigKeySearch implements AutoCloseable {
   /** On a compute node a page runs again after each cache miss. A slot that has outgrown the cache is not worth a download. */
   private static final int MAX_REPEATED_PAGES = 16;
   private static final int REST = 19;
-  private static final long WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  /** A request may wait this long for the core, and the search runs for minutes after a move. */
+  private static final long WORK_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
   private final SlotExecutor executor;
   private final Supplier<Set<Integer>> tables;

@@ -33,7 +33,7 @@ class FlushPauseTest {
 
   FlushPauseTest(@TempDir Path directory) {
     store = Store.open(directory, OPTIONS, Clock.systemUTC());
-    store.admission().configure(new AdmissionPolicy(Duration.ofMillis(1), TINY_SHARE));
+    store.admission().configure(new AdmissionPolicy(Duration.ofMillis(1), TINY_SHARE, 1));
   }
 
   @AfterEach

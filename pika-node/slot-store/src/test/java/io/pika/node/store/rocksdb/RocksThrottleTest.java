@@ -38,7 +38,7 @@ class RocksThrottleTest {
       admission.review();
       flush(engine, 16_000);
       flush(engine, 16_000);
-      admission.configure(new AdmissionPolicy(Duration.ofMillis(1), TINY_SHARE));
+      admission.configure(new AdmissionPolicy(Duration.ofMillis(1), TINY_SHARE, 1));
       admission.servedClients(Duration.ofSeconds(1));
       admission.review();
 
