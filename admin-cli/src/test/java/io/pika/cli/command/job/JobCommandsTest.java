@@ -2,15 +2,10 @@ package io.pika.cli.command.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.cli.PikaCommand;
 import io.pika.cli.api.FakeManager;
 import io.pika.cli.command.ExitCode;
-import io.pika.cli.command.Surroundings;
-import io.pika.cli.show.Screen;
+import io.pika.cli.command.InProcessCli;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.Map;
@@ -67,9 +62,6 @@ final class JobCommandsTest {
   }
 
   private int run(String... words) {
-    PrintWriter writer = new PrintWriter(output);
-    return PikaCommand.execute(new Surroundings(new Screen(writer, writer, Screen.TerminalTraits.NONE),
-        Map.of("PIKA_MANAGER", manager.url()), checkout, Path.of("/java"), InputStream.nullInputStream(),
-        OutputStream.nullOutputStream(), _ -> null, "1.2"), words);
+    return new InProcessCli(Map.of("PIKA_MANAGER", manager.url()), checkout, output, output).run(words);
   }
 }

@@ -2,15 +2,10 @@ package io.pika.cli.command.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.cli.PikaCommand;
 import io.pika.cli.api.FakeManager;
 import io.pika.cli.command.ExitCode;
-import io.pika.cli.command.Surroundings;
-import io.pika.cli.show.Screen;
+import io.pika.cli.command.InProcessCli;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.Map;
@@ -90,9 +85,6 @@ final class HealthCommandsTest {
 
   private int run(String line) {
     output.getBuffer().setLength(0);
-    PrintWriter writer = new PrintWriter(output);
-    return PikaCommand.execute(new Surroundings(new Screen(writer, writer, Screen.TerminalTraits.NONE),
-        Map.of("PIKA_MANAGER", url), checkout, Path.of("/java"), InputStream.nullInputStream(),
-        OutputStream.nullOutputStream(), _ -> null, "1.2"), line.split(" "));
+    return new InProcessCli(Map.of("PIKA_MANAGER", url), checkout, output, output).run(line.split(" "));
   }
 }

@@ -2,16 +2,11 @@ package io.pika.cli.command.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.cli.PikaCommand;
 import io.pika.cli.command.ExitCode;
-import io.pika.cli.command.Surroundings;
+import io.pika.cli.command.InProcessCli;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.EtcdSetup;
-import io.pika.cli.show.Screen;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,9 +126,6 @@ class StartCommandsTest {
 
   private int run(String... arguments) {
     output.getBuffer().setLength(0);
-    PrintWriter writer = new PrintWriter(output);
-    return PikaCommand.execute(new Surroundings(new Screen(writer, writer, Screen.TerminalTraits.NONE),
-        Map.of("MALLOC_ARENA_MAX", "7"), home, Path.of("/java"), InputStream.nullInputStream(),
-        OutputStream.nullOutputStream(), _ -> null, "1"), arguments);
+    return new InProcessCli(Map.of("MALLOC_ARENA_MAX", "7"), home, output, output).run(arguments);
   }
 }

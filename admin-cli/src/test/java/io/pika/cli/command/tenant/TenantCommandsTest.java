@@ -2,15 +2,10 @@ package io.pika.cli.command.tenant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.cli.PikaCommand;
 import io.pika.cli.api.FakeManager;
 import io.pika.cli.command.ExitCode;
-import io.pika.cli.command.Surroundings;
-import io.pika.cli.show.Screen;
+import io.pika.cli.command.InProcessCli;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -97,10 +92,6 @@ final class TenantCommandsTest {
 
   private int run(String line) {
     out.getBuffer().setLength(0);
-    Screen screen = new Screen(new PrintWriter(out), new PrintWriter(err), Screen.TerminalTraits.NONE);
-    return PikaCommand.execute(
-        new Surroundings(screen, Map.of("PIKA_MANAGER", manager.url()), checkout, Path.of("/java"),
-            InputStream.nullInputStream(), OutputStream.nullOutputStream(), _ -> null, "1.2"),
-        line.split(" "));
+    return new InProcessCli(Map.of("PIKA_MANAGER", manager.url()), checkout, out, err).run(line.split(" "));
   }
 }
