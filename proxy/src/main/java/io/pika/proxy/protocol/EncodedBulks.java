@@ -1,10 +1,13 @@
 package io.pika.proxy.protocol;
 
 import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The items of a reply that are all bulk strings, kept in their wire format, which RESP2 and RESP3 share. The encoder writes them with
@@ -13,6 +16,12 @@ import java.util.RandomAccess;
 public final class EncodedBulks extends AbstractList<Reply> implements RandomAccess {
   /** The type byte and two line ends. */
   private static final int FRAMING_BYTES = 5;
+  private static final int MIN_ITEMS = 4;
+  /** These two bound the extra copy that {@link #of} makes. */
+  private static final int MAX_ITEM_BYTES = 128;
+  private static final int MAX_ITEMS = 512;
+  /** As in -1.2345678901234567e-308. */
+  private static final int MAX_DOUBLE_BYTES = 24;
 
   private final byte[] wire;
   /** Where each item starts, and where the last one ends. */
@@ -23,6 +32,40 @@ public final class EncodedBulks extends AbstractList<Reply> implements RandomAcc
   public EncodedBulks(int maxItems, int maxPayloadBytes) {
     this.wire = new byte[maxPayloadBytes + maxItems * (FRAMING_BYTES + digits(maxPayloadBytes))];
     this.offsets = new int[maxItems + 1];
+  }
+
+  /** Returns null unless the items are encoded already, or are short and are all bulk strings in this protocol. */
+  static @Nullable EncodedBulks of(List<Reply> items, int protocol) {
+    if (items instanceof EncodedBulks encoded) {
+      return encoded;
+    }
+    int count = items.size();
+    if (count < MIN_ITEMS || count > MAX_ITEMS) {
+      return null;
+    }
+    int maxPayloadBytes = 0;
+    for (int i = 0; i < count; i++) {
+      Reply item = items.get(i);
+      if (item instanceof Reply.Bulk(byte[] bytes) && bytes.length <= MAX_ITEM_BYTES) {
+        maxPayloadBytes += bytes.length;
+      } else if (item instanceof Reply.DoubleNumber && protocol == 2) {
+        maxPayloadBytes += MAX_DOUBLE_BYTES;
+      } else {
+        return null;
+      }
+    }
+    EncodedBulks encoded = new EncodedBulks(count, maxPayloadBytes);
+    for (int i = 0; i < count; i++) {
+      byte[] bytes = payloadOf(items.get(i));
+      encoded.append(bytes, 0, bytes.length);
+    }
+    return encoded;
+  }
+
+  private static byte[] payloadOf(Reply item) {
+    return item instanceof Reply.DoubleNumber(double value)
+        ? ReplyEncoder.formatDouble(value).getBytes(StandardCharsets.ISO_8859_1)
+        : ((Reply.Bulk) item).bytes();
   }
 
   public void append(byte[] bytes, int from, int to) {

@@ -179,7 +179,8 @@ public final class ReplyEncoder {
 
   private static void writeItems(ReplyShape shape, List<Reply> items, int protocol, ByteBuf out) {
     writeHead(shape, items.size(), protocol, out);
-    if (items instanceof EncodedBulks bulks && shape != ReplyShape.PAIRS) {
+    EncodedBulks bulks = protocol == 3 && shape == ReplyShape.PAIRS ? null : EncodedBulks.of(items, protocol);
+    if (bulks != null) {
       bulks.writeTo(out);
       return;
     }

@@ -76,6 +76,28 @@ class ReplyEncoderTest {
   }
 
   @Test
+  void aListIsItsHeadAndItsItemsWhateverTheirNumberAndLength() {
+    List<Reply> seconds = List.of(Reply.doubleNumber(-Double.MIN_NORMAL), Reply.doubleNumber(1200),
+        Reply.doubleNumber(-0.00012345678901234567), Reply.doubleNumber(Double.NEGATIVE_INFINITY),
+        Reply.bulk(""), Reply.bulk("v".repeat(128)), Reply.bulk("v".repeat(129)), Reply.bulkOrNil(null));
+    for (Reply second : seconds) {
+      for (int pairs : new int[]{1, 2, 256, 257}) {
+        List<Reply> items = new ArrayList<>();
+        for (int i = 0; i < pairs; i++) {
+          items.addAll(List.of(Reply.bulk("m"), second));
+        }
+        String resp2 = "*" + 2 * pairs + "\r\n" + ("$1\r\nm\r\n" + encode(second, 2)).repeat(pairs);
+        String pair3 = "$1\r\nm\r\n" + encode(second, 3);
+        assertThat(encode(Reply.pairs(items), 2)).isEqualTo(resp2);
+        assertThat(encode(Reply.map(items), 2)).isEqualTo(resp2);
+        assertThat(encode(Reply.pairs(items), 3))
+            .isEqualTo("*" + pairs + "\r\n" + ("*2\r\n" + pair3).repeat(pairs));
+        assertThat(encode(Reply.map(items), 3)).isEqualTo("%" + pairs + "\r\n" + pair3.repeat(pairs));
+      }
+    }
+  }
+
+  @Test
   void numbersOfAllLengthsAreWritten() {
     for (long power = 1; power > 0 && power < Long.MAX_VALUE / 10; power *= 10) {
       for (long value : new long[]{power - 1, power, -power, power + 1}) {
