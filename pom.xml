@@ -46,11 +46,11 @@
     <test.jvm.args>${test.compilers} -Xms256m -Xmx1g -XX:+UseSerialGC -XX:-UsePerfData "-Djava.io.tmpdir=${test.tmpdir}" -Dpika.hash.seed=1 -Dpika.test.password.iterations=1000 -Dio.netty.jfr.enabled=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
 
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.3.0</awaitility.version>
     <aws.version>2.56.0</aws.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <lucene.version>10.6.0</lucene.version>
+    <lucene.version>10.6.1</lucene.version>
     <re2j.version>1.8</re2j.version>
     <errorprone.version>2.50.0</errorprone.version>
     <fabric8.version>7.8.0</fabric8.version>
@@ -62,10 +62,11 @@
     <grpc-codegen.version>1.83.0</grpc-codegen.version>
     <jackson.version>3.2.4</jackson.version>
     <jackson2.version>2.22.4</jackson2.version>
-    <javalin.version>7.2.3</javalin.version>
+    <javalin.version>7.2.4</javalin.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jedis.version>8.0.2</jedis.version>
-    <jqwik.version>1.10.1</jqwik.version>
+    <!-- 1.10 prints unrelated text into every test log. -->
+    <jqwik.version>1.9.3</jqwik.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
     <jline.version>4.6.0</jline.version>
@@ -73,12 +74,12 @@
     <junit.version>6.1.3</junit.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <spring-session.version>4.2.0</spring-session.version>
-    <spring.version>7.1.0</spring.version>
-    <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <nimbus.version>11.39</nimbus.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <spring.version>7.1.1</spring.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.17.4</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <nimbus.version>11.39.1</nimbus.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.62.0</playwright.version>
     <!-- Tink needs runtime 4, which also runs the code that protoc 3.25 generates for gRPC, jetcd and us. -->
