@@ -26,9 +26,9 @@ public final class PasswordHash {
 
   private PasswordHash() {}
 
-  /** The cost of new hashes. Tests lower it with the system property {@code pika.test.password.iterations}. */
+  /** The cost of new hashes. */
   public static int iterations() {
-    return Integer.getInteger("pika.test.password.iterations", ITERATIONS);
+    return ITERATIONS;
   }
 
   public static String hash(String password, SecureRandom random) {

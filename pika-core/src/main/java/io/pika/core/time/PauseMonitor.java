@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -41,8 +40,6 @@ public final class PauseMonitor implements TimeoutClock, MeterBinder {
   private static final int QUEUE_GROWTH_FACTOR = 3;
   /** Without one, each sample takes this fraction off that growth, which halves it in 0.7 s. */
   private static final int QUEUE_DECAY_DIVISOR = 10;
-  /** Lowers the bound and ignores the run queue, for tests that freeze a process on a loaded machine and wait for its failover. */
-  private static final String TEST_LIMIT = "PIKA_TEST_MAX_TIMEOUT_EXTENSION_MS";
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final LongSupplier nanoTime;
@@ -64,7 +61,8 @@ public final class PauseMonitor implements TimeoutClock, MeterBinder {
   }
 
   private static final class Holder {
-    static final PauseMonitor SYSTEM = ofThisProcess(limit(System.getenv(TEST_LIMIT)));
+    static final PauseMonitor SYSTEM = new PauseMonitor(System::nanoTime, MAX_EXTENSION,
+        RunQueue.of(Path.of("/proc")));
 
     static {
       Thread.ofPlatform().daemon().name("pause-monitor").start(SYSTEM::run);
@@ -76,15 +74,6 @@ public final class PauseMonitor implements TimeoutClock, MeterBinder {
     this.isRunQueueLong = isRunQueueLong;
     this.limitNanos = Math.min(limit.toNanos(), MAX_EXTENSION.toNanos());
     this.last = new Sample(nanoTime.getAsLong(), 0, 0, 0, 0);
-  }
-
-  private static PauseMonitor ofThisProcess(Duration limit) {
-    return new PauseMonitor(System::nanoTime, limit,
-        limit.equals(MAX_EXTENSION) ? RunQueue.of(Path.of("/proc")) : () -> false);
-  }
-
-  private static Duration limit(@Nullable String ms) {
-    return ms != null && ms.matches("\\d{1,9}") ? Duration.ofMillis(Long.parseLong(ms)) : MAX_EXTENSION;
   }
 
   public static PauseMonitor system() {

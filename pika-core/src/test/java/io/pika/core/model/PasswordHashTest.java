@@ -17,6 +17,14 @@ class PasswordHashTest {
     assertThat(PasswordHash.hash("secret", random, CHEAP)).isNotEqualTo(hash);
   }
 
+  /** The build sets the property that lowered the cost in earlier releases. */
+  @Test
+  void noSystemPropertyLowersTheCost() {
+    assertThat(Integer.getInteger("pika.test.password.iterations", CHEAP))
+        .isLessThan(PasswordHash.ITERATIONS);
+    assertThat(PasswordHash.hash("secret", random)).startsWith("pbkdf2-sha512$210000$");
+  }
+
   /** Who asks for an account that does not exist must not learn it from how long the answer takes. */
   @Test
   void hashOfNobodyIsComparedWithLikeAnyOther() {

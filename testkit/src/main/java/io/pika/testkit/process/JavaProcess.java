@@ -1,5 +1,7 @@
 package io.pika.testkit.process;
 
+import io.pika.testkit.patch.PatchedMain;
+import io.pika.testkit.patch.Patches;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,8 +25,6 @@ import java.util.stream.Collectors;
  * latest; always by its own process id.
  */
 public final class JavaProcess implements AutoCloseable {
-  /** The environment variable that bounds, in milliseconds, how much a starved process adds to its timeouts. Empty for the default. */
-  public static final String MAX_TIMEOUT_EXTENSION = "PIKA_TEST_MAX_TIMEOUT_EXTENSION_MS";
   private static final Duration END = Duration.ofMinutes(2);
   private static final int LOG_LINES_SHOWN = 80;
   private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
@@ -70,7 +70,11 @@ public final class JavaProcess implements AutoCloseable {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(jvm);
-    command.addAll(List.of("-cp", program.classPath(), program.mainClass()));
+    command.addAll(List.of("-cp", program.classPath()));
+    if (program.classPath().equals(classPath())) {
+      command.add(PatchedMain.class.getName());
+    }
+    command.add(program.mainClass());
     command.addAll(arguments);
     try {
       Path directory = Objects.requireNonNull(log.getParent(), "the log needs a directory");
@@ -78,7 +82,7 @@ public final class JavaProcess implements AutoCloseable {
       ProcessBuilder builder = new ProcessBuilder(command);
       builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
       // Tests that freeze a process wait for its failover, also on a loaded machine.
-      builder.environment().put(MAX_TIMEOUT_EXTENSION, "5000");
+      builder.environment().put(Patches.MAX_TIMEOUT_EXTENSION, "5000");
       builder.environment().putAll(program.environment());
       Process process = builder.directory(directory.toFile())
           .redirectErrorStream(true)

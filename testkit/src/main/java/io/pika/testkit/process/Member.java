@@ -142,10 +142,6 @@ public final class Member implements AutoCloseable {
     if (has(NodeRole.COMPUTE) && classPath.equals(JavaProcess.classPath())) {
       given.putIfAbsent("compute-rehearsal", "0s");
     }
-    // Most tests watch a table's own process.
-    if (mainClass.equals(TestCluster.MANAGER) && classPath.equals(JavaProcess.classPath())) {
-      given.putIfAbsent("default-compute", "dedicated");
-    }
     String secretFile = has(NodeRole.COMPUTE) ? given.remove("cluster-secret-file") : null;
     if (secretFile != null) {
       try {

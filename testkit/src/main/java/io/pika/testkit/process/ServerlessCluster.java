@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * A {@link TestCluster} with the serverless roles and a pool that refills itself. Objects go to a directory unless {@link #useS3} is called.
- * Compute is dedicated unless a test sets a class, so tests that share a cluster drop or suspend their tables.
+ * Tenants have the default compute class, and so start on a shared node.
  */
 public final class ServerlessCluster implements AutoCloseable {
   /** For anything that must happen eventually, on a loaded machine too. */
@@ -70,6 +70,15 @@ public final class ServerlessCluster implements AutoCloseable {
       }
     }
     return new ServerlessCluster(processes);
+  }
+
+  /**
+   * Gives each new tenant its own process, for tests that watch, kill or count those. Call it before the start. The pool is small, so tests
+   * that share the cluster drop or suspend their tables.
+   */
+  public ServerlessCluster withDedicatedCompute() {
+    processes.managers().forEach(manager -> manager.set("default-compute", "dedicated"));
+    return this;
   }
 
   /** Gives the managers a master key. Call it before they start. */

@@ -1,6 +1,7 @@
 package io.pika.testkit.process;
 
 import io.pika.core.model.PasswordHash;
+import io.pika.testkit.patch.Patches;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,7 +24,7 @@ enum TestJvm {
     List<String> arguments = new ArrayList<>(ALWAYS);
     if (this == SHORT_LIVED) {
       arguments.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:-AOTReplayTraining",
-          "-Dpika.test.password.iterations=" + PasswordHash.iterations()));
+          "-D" + Patches.PASSWORD_ITERATIONS + "=" + PasswordHash.iterations()));
     }
     return arguments;
   }

@@ -96,7 +96,7 @@ final class BankIT {
   @Test
   @Soak
   void serverlessTableWithTwoWritersKeepsItsTotal() throws IOException {
-    try (ServerlessCluster cluster = ServerlessFaults.prepareCluster().startAll()) {
+    try (ServerlessCluster cluster = ServerlessFaults.prepareCluster().withDedicatedCompute().startAll()) {
       cluster.createTable("sharded", Map.of("slots", SLOTS));
       Map<String, Integer> size = Map.of("writers", 2);
       cluster.api().put("/tables/sharded/scaling", Map.of("min", size, "max", size)).good();

@@ -38,6 +38,7 @@ final class ConsolePictures {
     try (Chromium chromium = Chromium.start();
         ServerlessCluster cluster = ServerlessCluster
             .prepare(ServerlessCluster.layout().node("compute-3", "compute").node("compute-4", "compute"))
+            .withDedicatedCompute()
             .startAll();
         ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
       cluster.api().post("/tables?wait=60",

@@ -47,6 +47,7 @@ final class DeveloperSpeedIT {
     cluster = ServerlessCluster
         .prepare(TestCluster.of(0).node("node-1", "wal,storage").node("gateway-1", "gateway")
             .node("compute-1", "compute").node("compute-2", "compute").nodeHeapMb(688).optimized())
+        .withDedicatedCompute()
         .withEncryption();
     cluster.gateway().set("http-port", Integer.toString(httpPort));
     cluster.startAll().createTenant("acme", "dedicated");

@@ -32,7 +32,8 @@ final class ServerlessConsoleIT {
   @Test
   void aTableIsCreatedWokenAndSuspended() throws IOException {
     try (Chromium chromium = Chromium.start();
-        ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout()).startAll()) {
+        ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout())
+            .withDedicatedCompute().startAll()) {
       Page page = chromium
           .visitor(browserOptions(cluster).setPermissions(List.of("clipboard-read", "clipboard-write")));
       page.request().post("/api/v1/session",
@@ -59,7 +60,8 @@ final class ServerlessConsoleIT {
   @Test
   void aTenantInLosAngelesRestoresAFlushedDatabaseInPlace() throws IOException {
     try (Chromium chromium = Chromium.start();
-        ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.smallLayout()).startAll();
+        ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.smallLayout())
+            .withDedicatedCompute().startAll();
         RespConnection client = cluster.gateway().connect()) {
       cluster.api().post("/tenants", Map.of("name", "acme", "password", PASSWORD)).good();
       cluster.api().put("/accounts/acme%2Fdev", Map.of("role", "operator", "password", ACCOUNT_PASSWORD))

@@ -38,7 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class TenantToolsIT {
   private static final String PASSWORD = "a-long-tenant-secret";
 
-  private final ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.smallLayout());
+  private final ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.smallLayout())
+      .withDedicatedCompute();
 
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {

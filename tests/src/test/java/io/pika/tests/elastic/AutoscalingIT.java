@@ -30,7 +30,8 @@ class AutoscalingIT {
         .prepare(TestCluster.of(0).node("node-1", "gateway,wal,storage").node("compute-1", "compute")
             .node("compute-2", "compute").node("compute-3", "compute").node("compute-4", "compute")
             .nodeSetting("wake-timeout", "60s")
-            .nodeSetting("request-timeout", "15s").nodeSetting("unit-millicores", "10"));
+            .nodeSetting("request-timeout", "15s").nodeSetting("unit-millicores", "10"))
+        .withDedicatedCompute();
     cluster.processes().manager().set("autoscale-window", "8s");
     return cluster;
   }

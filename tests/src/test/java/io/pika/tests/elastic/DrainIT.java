@@ -21,7 +21,8 @@ class DrainIT {
   @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(() -> {
     ServerlessCluster cluster = ServerlessCluster
         .prepare(ServerlessCluster.smallLayout()
-            .nodeSetting("wake-timeout", "100s").nodeSetting("request-timeout", "30s"));
+            .nodeSetting("wake-timeout", "100s").nodeSetting("request-timeout", "30s"))
+        .withDedicatedCompute();
     // A frozen target must stall its handover, not fail it.
     cluster.processes().manager().set("compute-timeout", "60s");
     return cluster;

@@ -29,7 +29,8 @@ class ExactlyOnceIT {
           .node("node-2", "wal").node("node-3", "wal").node("gateway-1", "gateway")
           .node("compute-1", "compute").node("compute-2", "compute").node("compute-3", "compute")
           .nodeSetting("upload-interval", "1s").nodeSetting("wake-timeout", "100s")
-          .nodeSetting("request-timeout", "30s").breakableNetwork()).withEncryption().withQuickPromotions());
+          .nodeSetting("request-timeout", "30s").breakableNetwork()).withDedicatedCompute().withEncryption()
+          .withQuickPromotions());
 
   private enum Fault {
     RELOCATE, KILL, PAUSE, DISCONNECT

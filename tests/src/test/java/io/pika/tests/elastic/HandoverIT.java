@@ -44,7 +44,7 @@ class HandoverIT {
         .node("compute-3", "compute")
         .nodeSetting("upload-interval", "1s").nodeSetting("wake-timeout", "60s")
         .nodeSetting("request-timeout", "30s")
-        .nodeSetting("compute-cache", "24mb").nodeSetting("long-reply-timeout", "5m"));
+        .nodeSetting("compute-cache", "24mb").nodeSetting("long-reply-timeout", "5m")).withDedicatedCompute();
   }
 
   @AfterEach

@@ -42,6 +42,7 @@ class ReadRoutingIT {
   @BeforeAll
   void start() throws IOException {
     cluster = ServerlessCluster.prepare(ServerlessCluster.smallLayout().node("compute-3", "compute"))
+        .withDedicatedCompute()
         .startAll();
     cluster.createTable(TABLE, Map.of("slots", 2));
     client = cluster.connect(TABLE);

@@ -79,7 +79,7 @@ class ReaderHistoryIT {
         .nodeSetting("request-timeout", "15s").breakableNetwork();
     IntStream.rangeClosed(1, WAL_SERVERS).forEach(i -> layout.node("wal-" + i, "wal"));
     IntStream.rangeClosed(1, 4).forEach(i -> layout.node("compute-" + i, "compute"));
-    ServerlessCluster cluster = ServerlessCluster.prepare(layout);
+    ServerlessCluster cluster = ServerlessCluster.prepare(layout).withDedicatedCompute();
     Member manager = cluster.processes().manager();
     manager.set("heartbeat-interval", "500ms");
     manager.set("compute-timeout", "5s");

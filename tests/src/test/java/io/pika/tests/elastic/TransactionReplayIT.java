@@ -31,7 +31,8 @@ class TransactionReplayIT {
     return ServerlessCluster
         .prepare(TestCluster.of(0).node("node-1", "data,wal,storage").node("gateway-1", "gateway")
             .node("compute-1", "compute").node("compute-2", "compute").node("compute-3", "compute")
-            .nodeSetting("wake-timeout", "100s").nodeSetting("request-timeout", "30s").breakableNetwork());
+            .nodeSetting("wake-timeout", "100s").nodeSetting("request-timeout", "30s").breakableNetwork())
+        .withDedicatedCompute();
   }
 
   /** The tags a and b are in slots 3 and 0 of four, so each writer has one. */

@@ -35,7 +35,8 @@ class DiskStallIT {
     try (LoopDisk first = LoopDisk.create(Files.createDirectory(directory.resolve("1")));
         LoopDisk second = LoopDisk.create(Files.createDirectory(directory.resolve("2")));
         LoopDisk third = LoopDisk.create(Files.createDirectory(directory.resolve("3")));
-        ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout())) {
+        ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout())
+            .withDedicatedCompute()) {
       Map<Member, LoopDisk> disks = Map.of(cluster.processes().node(1), first, cluster.processes().node(2),
           second, cluster.processes().node(3), third);
       for (Map.Entry<Member, LoopDisk> node : disks.entrySet()) {

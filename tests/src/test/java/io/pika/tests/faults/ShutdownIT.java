@@ -22,7 +22,8 @@ class ShutdownIT {
 
   private final ServerlessCluster serverless = ServerlessCluster
       .prepare(ServerlessCluster.layout().nodeSetting("shutdown-timeout", "1h").nodeSetting("acks-timeout",
-          "10s"));
+          "10s"))
+      .withDedicatedCompute();
   private final TestCluster cluster = serverless.processes();
   private final List<Member> nodes = serverless.nodes(NodeRole.DATA);
 

@@ -40,6 +40,7 @@ class HistoryFaultsIT {
   @BeforeEach
   void start() {
     cluster = ServerlessCluster.prepare(ServerlessCluster.layout().node("compute-3", "compute"))
+        .withDedicatedCompute()
         .withEncryption().startAll();
     cluster.createTenant("acme", "dedicated");
     cluster.createTable(TABLE, Map.of("slots", 4, "crossSlot", "atomic"));

@@ -99,6 +99,14 @@ class TidyTest {
   }
 
   @Test
+  void theProductReadsNoSwitchForTests() {
+    List<Source> product = JAVA.stream().filter(Source::isMainJava)
+        .filter(file -> !file.name().matches("(tests|testkit)/.*")).toList();
+    assertThat(linesWith(product, Pattern.compile("\"(pika\\.(test|hash)\\.|PIKA_TEST)").asPredicate()))
+        .isEmpty();
+  }
+
+  @Test
   void nothingIsWiredByAFrameworkOrWrittenByAGenerator() {
     Pattern imports = Pattern
         .compile("^import (static )?(lombok|jakarta\\.inject|javax\\.inject|com\\.google\\.inject"

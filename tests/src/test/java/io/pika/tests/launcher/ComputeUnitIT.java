@@ -31,7 +31,7 @@ class ComputeUnitIT {
   @Test
   void nodeOnAnotherAddressServesATableAndRejoinsOnlyWithANewTicket() throws Exception {
     try (var cluster = ServerlessCluster.prepare(TestCluster.of(0).node("gateway-1", "gateway,wal,storage")
-        .nodeSetting("wake-timeout", "2m").nodeSetting("request-timeout", "1m"))) {
+        .nodeSetting("wake-timeout", "2m").nodeSetting("request-timeout", "1m")).withDedicatedCompute()) {
       cluster.startAll().createTable("shop");
       install(cluster.gateway().setting("manager"),
           Path.of(cluster.gateway().setting("cluster-secret-file")));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.PortOwner;
 import io.pika.cli.local.ServerlessSetup;
-import io.pika.core.model.PasswordHash;
 import io.pika.core.process.LocalProcess;
 import java.io.File;
 import java.io.IOException;
@@ -32,8 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 record Launcher(Path temporary, Path dir, Path script, List<String> prefix) {
   static final Duration PATIENCE = Duration.ofMinutes(8);
-  static final String SHORT_LIVED = "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -Dpika.test.password.iterations="
-      + PasswordHash.iterations();
+  static final String SHORT_LIVED = "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1";
 
   record Run(int exitCode, String out, String err) {}
 

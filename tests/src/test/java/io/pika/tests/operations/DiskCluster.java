@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.NodeRole;
 import io.pika.testkit.disk.LoopDisk;
-import io.pika.testkit.process.JavaProcess;
+import io.pika.testkit.patch.Patches;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
@@ -42,7 +42,8 @@ final class DiskCluster implements AutoCloseable {
   private static final String BUCKET = "soak";
 
   private final Map<String, LoopDisk> disks = new HashMap<>();
-  private final ServerlessCluster cluster = ServerlessCluster.prepare(layout()).withEncryption();
+  private final ServerlessCluster cluster = ServerlessCluster.prepare(layout()).withDedicatedCompute()
+      .withEncryption();
   private @Nullable MinioServer minio;
 
   private static TestCluster.Builder layout() {
@@ -58,7 +59,7 @@ final class DiskCluster implements AutoCloseable {
     minio = MinioServer.start(createDisk(directory, STORE).root());
     cluster.useS3(minio.createBucket(BUCKET) + "/pika", URI.create(minio.endpoint()), minio.environment());
     for (Member member : members()) {
-      member.setEnvironment(Map.of(JavaProcess.MAX_TIMEOUT_EXTENSION, ""));
+      member.setEnvironment(Map.of(Patches.MAX_TIMEOUT_EXTENSION, ""));
       Path home = createDisk(directory, member.name()).root().resolve(member.name());
       member.set("dir", Files.createDirectory(home).toString());
       Files.createSymbolicLink(member.dir(), home);

@@ -65,7 +65,7 @@ class BackupIT {
 
   private static ServerlessCluster prepare() {
     ServerlessCluster cluster = ServerlessCluster
-        .prepare(ServerlessCluster.layout().nodeSetting("acks-timeout", "12s"));
+        .prepare(ServerlessCluster.layout().nodeSetting("acks-timeout", "12s")).withDedicatedCompute();
     s3.configure(cluster, BUCKET);
     return cluster;
   }
@@ -239,7 +239,7 @@ class BackupIT {
     SampleData data = createReplicated("portable");
     String id = backUp("portable");
     try (ServerlessCluster other = ServerlessCluster
-        .prepare(TestCluster.of(0).node("node-1", "data,storage"))) {
+        .prepare(TestCluster.of(0).node("node-1", "data,storage")).withDedicatedCompute()) {
       s3.configure(other, BUCKET);
       TestCluster classic = other.processes();
       classic.node(1).setRoles("data");

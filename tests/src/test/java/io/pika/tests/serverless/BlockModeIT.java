@@ -22,7 +22,8 @@ class BlockModeIT {
 
   private static ServerlessCluster prepare() {
     ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout().node("node-1", "storage")
-        .node("node-2", "wal").node("node-3", "wal").nodeSetting("upload-interval", "10m"));
+        .node("node-2", "wal").node("node-3", "wal").nodeSetting("upload-interval", "10m"))
+        .withDedicatedCompute();
     cluster.processes().manager().set("wal-mode", "block");
     return cluster;
   }

@@ -64,7 +64,8 @@ class BucketRecoveryIT {
     ServerlessCluster cluster = ServerlessCluster
         .prepare(TestCluster.of(0).node("node-1", "gateway,wal,storage")
             .node("compute-1", "compute").nodeSetting("wake-timeout", "60s")
-            .nodeSetting("request-timeout", "15s"));
+            .nodeSetting("request-timeout", "15s"))
+        .withDedicatedCompute();
     s3.configure(cluster, BUCKET);
     return cluster.startAll();
   }

@@ -3,6 +3,7 @@ package io.pika.tests.serverless;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.NodeRole;
+import io.pika.testkit.patch.Patches;
 import io.pika.testkit.process.JavaProcess;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.Pause;
@@ -53,10 +54,11 @@ class BusyMachineIT {
   private List<String> failoversBefore = List.of();
 
   private static ServerlessCluster prepare() {
-    ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout()).withEncryption();
+    ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout()).withDedicatedCompute()
+        .withEncryption();
     Stream.of("failover-after", "compute-timeout", "wal-groups")
         .forEach(cluster.processes().manager()::unset);
-    Map<String, String> defaultExtension = Map.of(JavaProcess.MAX_TIMEOUT_EXTENSION, "");
+    Map<String, String> defaultExtension = Map.of(Patches.MAX_TIMEOUT_EXTENSION, "");
     cluster.processes().manager().setEnvironment(defaultExtension);
     for (Member node : cluster.processes().nodes()) {
       node.setEnvironment(defaultExtension);

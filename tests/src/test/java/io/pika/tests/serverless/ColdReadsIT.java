@@ -56,7 +56,7 @@ class ColdReadsIT {
 
   private static ServerlessCluster prepare() {
     ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout().node("node-3", "wal")
-        .nodeSetting("compute-cache", "64kb").nodeSetting("upload-interval", "1h"));
+        .nodeSetting("compute-cache", "64kb").nodeSetting("upload-interval", "1h")).withDedicatedCompute();
     cluster.processes().manager().set("heartbeat-interval", "500ms");
     cluster.processes().manager().set("default-table", "false");
     s3.configure(cluster, BUCKET);

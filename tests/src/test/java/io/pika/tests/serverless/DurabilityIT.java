@@ -48,7 +48,8 @@ class DurabilityIT {
 
   @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(() -> {
     ServerlessCluster cluster = ServerlessCluster.prepare(
-        ServerlessCluster.layout().nodeHeapMb(688).nodeSetting("upload-interval", "1h"));
+        ServerlessCluster.layout().nodeHeapMb(688).nodeSetting("upload-interval", "1h"))
+        .withDedicatedCompute();
     cluster.processes().manager().set("heartbeat-interval", "500ms");
     cluster.processes().manager().set("default-table", "false");
     cluster.processes().node(3).set("wake-timeout", "2s");

@@ -42,7 +42,8 @@ class GatewayIT {
 
   @BeforeAll
   static void start() {
-    cluster = ServerlessCluster.prepare(ServerlessCluster.layout().nodeSetting("request-timeout", "60s"));
+    cluster = ServerlessCluster.prepare(ServerlessCluster.layout().nodeSetting("request-timeout", "60s"))
+        .withDedicatedCompute();
     cluster.startAll();
   }
 

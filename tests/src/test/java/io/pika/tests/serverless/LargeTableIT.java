@@ -41,7 +41,7 @@ class LargeTableIT {
         .nodeSetting("compute-cache", COMPUTE_CACHE_MB + "mb");
     IntStream.rangeClosed(1, WAL_SERVERS).forEach(i -> layout.node("wal-" + i, "wal"));
     try (FaultyS3 s3 = new FaultyS3(directory);
-        ServerlessCluster cluster = ServerlessCluster.prepare(layout)) {
+        ServerlessCluster cluster = ServerlessCluster.prepare(layout).withDedicatedCompute()) {
       s3.createBucket("tables");
       s3.configure(cluster, "tables");
       cluster.startAll().createTable("large", Map.of("retention", "0"));

@@ -60,7 +60,8 @@ class S3IT {
 
   private static ServerlessCluster prepare() {
     ServerlessCluster cluster = ServerlessCluster
-        .prepare(ServerlessCluster.smallLayout().nodeSetting("wal-table-limit", WAL_LIMIT_KB + "kb"));
+        .prepare(ServerlessCluster.smallLayout().nodeSetting("wal-table-limit", WAL_LIMIT_KB + "kb"))
+        .withDedicatedCompute();
     cluster.processes().manager().set("heartbeat-interval", "500ms");
     s3.switchTo(FaultyS3.Mode.WORKING);
     s3.configure(cluster, BUCKET);

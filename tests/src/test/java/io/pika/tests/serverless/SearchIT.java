@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Soak
 class SearchIT {
   @RegisterExtension static final ClusterPerClass CLUSTERS = new ClusterPerClass(
-      () -> ServerlessCluster.prepare(ServerlessCluster.layout()).withEncryption());
+      () -> ServerlessCluster.prepare(ServerlessCluster.layout()).withDedicatedCompute().withEncryption());
 
   private final ServerlessCluster cluster = CLUSTERS.get();
   private final SearchModel model = new SearchModel(Sizes.seed("SearchIT"), 200);

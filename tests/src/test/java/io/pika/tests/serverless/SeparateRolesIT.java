@@ -32,7 +32,8 @@ class SeparateRolesIT {
         .prepare(TestCluster.of(0).node("wal-1", "wal").node("wal-2", "wal")
             .node("wal-3", "wal").node("storage-1", "storage").node("gateway-1", "gateway")
             .node("compute-1", "compute")
-            .node("compute-2", "compute").nodeSetting("upload-interval", "1h"));
+            .node("compute-2", "compute").nodeSetting("upload-interval", "1h"))
+        .withDedicatedCompute();
     TestCluster processes = cluster.processes();
     processes.manager().set("default-table", "false");
     Stream.concat(processes.managers().stream(), processes.nodes().stream()).forEach(member -> {

@@ -41,7 +41,7 @@ class ServerlessHistoryIT {
   private static final int MAX_SUSPEND_HEAD_START_MS = 60;
 
   @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(
-      () -> ServerlessFaults.prepareCluster().withEncryption().withQuickPromotions());
+      () -> ServerlessFaults.prepareCluster().withDedicatedCompute().withEncryption().withQuickPromotions());
 
   private final ServerlessCluster cluster = CLUSTER.get();
   private final TestCluster processes = cluster.processes();

@@ -50,7 +50,8 @@ class ShardedTableIT {
   @BeforeAll
   static void start() {
     // A table that suspends under load needs idle nodes to wake on.
-    cluster = ServerlessCluster.prepare(ServerlessCluster.layout().node("compute-3", "compute")).startAll();
+    cluster = ServerlessCluster.prepare(ServerlessCluster.layout().node("compute-3", "compute"))
+        .withDedicatedCompute().startAll();
     createClassic("single", 1);
     createClassic("classic", 64);
     cluster.createTable("serverless", Map.of("slots", 64, "password", PASSWORD));

@@ -56,6 +56,7 @@ class SlowS3IT {
         .prepare(TestCluster.of(0).node("node-1", "gateway,wal").node("storage-1", "storage")
             .node("compute-1", "compute").node("compute-2", "compute").node("compute-3", "compute")
             .node("compute-4", "compute").nodeHeapMb(688))
+        .withDedicatedCompute()
         .withEncryption();
     s3.configure(cluster, "tables");
     storage = cluster.nodes(NodeRole.STORAGE).getFirst();

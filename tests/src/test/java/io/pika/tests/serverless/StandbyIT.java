@@ -36,6 +36,7 @@ class StandbyIT {
         .prepare(TestCluster.of(0).node("node-1", "gateway,wal,storage").node("compute-1", "compute")
             .nodeSetting("upload-interval", "300ms").nodeSetting("wake-timeout", "60s")
             .nodeSetting("request-timeout", "15s"))
+        .withDedicatedCompute()
         .withEncryption();
     cluster.processes().manager().set("standby-interval", "1s");
     cluster.processes().manager().set("usage-interval", "1s");

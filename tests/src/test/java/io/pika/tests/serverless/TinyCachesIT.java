@@ -65,7 +65,7 @@ class TinyCachesIT {
   private static ServerlessCluster prepare() {
     ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout().node("node-1", "wal")
         .node("node-2", "wal").node("node-3", "wal").node("storage-1", "storage")
-        .nodeSetting("compute-cache", "64kb").nodeSetting("storage-cache", "1mb"));
+        .nodeSetting("compute-cache", "64kb").nodeSetting("storage-cache", "1mb")).withDedicatedCompute();
     s3.configure(cluster, BUCKET);
     return cluster;
   }

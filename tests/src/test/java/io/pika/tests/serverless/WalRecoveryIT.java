@@ -19,7 +19,8 @@ class WalRecoveryIT {
 
   @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(
       () -> ServerlessCluster.prepare(ServerlessCluster.layout().node("node-1", "wal").node("node-2", "wal")
-          .node("node-3", "wal").node("gateway-1", "gateway,storage").nodeSetting("upload-interval", "10m")));
+          .node("node-3", "wal").node("gateway-1", "gateway,storage").nodeSetting("upload-interval", "10m"))
+          .withDedicatedCompute());
 
   private final ServerlessCluster cluster = CLUSTER.get();
 

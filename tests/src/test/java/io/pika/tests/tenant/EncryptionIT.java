@@ -43,7 +43,8 @@ class EncryptionIT {
   private static ServerlessCluster prepare() {
     ServerlessCluster cluster = ServerlessCluster
         .prepare(TestCluster.of(0).node("node-1", "data,gateway,wal,storage").node("compute-1", "compute")
-            .nodeSetting("wake-timeout", "120s").nodeSetting("request-timeout", "60s"));
+            .nodeSetting("wake-timeout", "120s").nodeSetting("request-timeout", "60s"))
+        .withDedicatedCompute();
     cluster.processes().manager().unset("master-key-file");
     cluster.gateway().set("object-store", bucket().toString());
     return cluster;

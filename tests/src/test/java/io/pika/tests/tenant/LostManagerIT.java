@@ -19,7 +19,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class LostManagerIT {
   /** Nothing is uploaded by time, so writes are only in the WAL. */
   @RegisterExtension static final TenantCluster CLUSTER = new TenantCluster(() -> ServerlessCluster
-      .prepare(TenantCluster.layout().nodeSetting("upload-interval", "1h")).withEncryption());
+      .prepare(TenantCluster.layout().nodeSetting("upload-interval", "1h")).withDedicatedCompute()
+      .withEncryption());
 
   private final ServerlessCluster cluster = CLUSTER.get();
   private final Member manager = cluster.processes().manager();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class MetadataBudgetIT {
   @RegisterExtension static final TenantCluster SMALL_HEAP = new TenantCluster();
   @RegisterExtension static final TenantCluster DEFAULT_HEAP = new TenantCluster(
-      () -> ServerlessCluster.prepare(TenantCluster.layout().managerHeapMb(256)));
+      () -> ServerlessCluster.prepare(TenantCluster.layout().managerHeapMb(256)).withDedicatedCompute());
 
   @Test
   void functionLibrariesAreRefusedBeforeTheyFillTheHeap() throws Exception {

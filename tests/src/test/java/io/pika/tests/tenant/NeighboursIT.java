@@ -38,6 +38,7 @@ class NeighboursIT {
       .prepare(ServerlessCluster.smallLayout().node("compute-3", "compute")
           .nodeSetting("request-timeout", Sizes.of(15, 5) + "s")
           .nodeOptions(Path.of("../etc/jvm/pika-node.options")))
+      .withDedicatedCompute()
       .withEncryption());
 
   private static final List<String> QUIET = List.of("quiet-1", "quiet-2", "quiet-3");

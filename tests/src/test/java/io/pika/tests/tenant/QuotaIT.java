@@ -28,7 +28,7 @@ import tools.jackson.databind.JsonNode;
 class QuotaIT {
   @RegisterExtension static final TenantCluster TENANTS = new TenantCluster(() -> {
     ServerlessCluster cluster = ServerlessCluster
-        .prepare(TenantCluster.layout().node("gateway-2", "gateway"));
+        .prepare(TenantCluster.layout().node("gateway-2", "gateway")).withDedicatedCompute();
     cluster.processes().manager().set("usage-interval", "1s");
     cluster.processes().manager().set("baseline-request-units", "1");
     return cluster;

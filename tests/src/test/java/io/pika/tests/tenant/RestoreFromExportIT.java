@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RestoreFromExportIT {
   /** Nothing is uploaded by time, so writes are only in the WAL. */
   @RegisterExtension static final TenantCluster CLUSTER = new TenantCluster(() -> ServerlessCluster
-      .prepare(TenantCluster.layout().nodeSetting("upload-interval", "1h")).withEncryption());
+      .prepare(TenantCluster.layout().nodeSetting("upload-interval", "1h")).withDedicatedCompute()
+      .withEncryption());
 
   @Test
   void writesOfATenantThatIsNewerThanTheExportSurvive(@TempDir Path directory) throws Exception {

@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What the clients of tenant acme can do through the gateway, and that none of it reaches the tenant next to it. */
 class TenantAccessIT {
   @RegisterExtension static final TenantCluster CLUSTER = new TenantCluster(
-      () -> ServerlessCluster.prepare(TenantCluster.layout().nodeSetting("slowlog-log-slower-than", "0")));
+      () -> ServerlessCluster.prepare(TenantCluster.layout().nodeSetting("slowlog-log-slower-than", "0"))
+          .withDedicatedCompute());
 
   /** Names the other tenant and everything that it owns. */
   private static final String OTHER = "globex";

@@ -32,7 +32,7 @@ final class TenantCluster implements AfterEachCallback, AfterAllCallback {
   private @Nullable ServerlessCluster cluster;
 
   TenantCluster() {
-    this(() -> ServerlessCluster.prepare(layout()));
+    this(() -> ServerlessCluster.prepare(layout()).withDedicatedCompute());
   }
 
   TenantCluster(Supplier<ServerlessCluster> prepare) {

@@ -77,7 +77,8 @@ class UsageArchiveIT {
   @Test
   void usageThatFilledTheHeapMovesToTheObjectStoreAndIsStillReported() throws IOException {
     try (ServerlessCluster cluster = ServerlessCluster
-        .prepare(ServerlessCluster.smallLayout().managerHeapMb(256)).withEncryption()) {
+        .prepare(ServerlessCluster.smallLayout().managerHeapMb(256)).withDedicatedCompute()
+        .withEncryption()) {
       Member manager = cluster.processes().manager();
       manager.start();
       manager.terminate();

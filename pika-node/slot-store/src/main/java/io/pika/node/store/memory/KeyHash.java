@@ -14,8 +14,7 @@ public final class KeyHash {
       ByteOrder.nativeOrder());
   private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class,
       ByteOrder.nativeOrder());
-  /** A property, so that a test that failed can be run again as it was. */
-  private static final long SEED = Long.getLong("pika.hash.seed", ThreadLocalRandom.current().nextLong());
+  private static final long SEED = ThreadLocalRandom.current().nextLong();
   private static final long STEP = 0x9E3779B97F4A7C15L;
   private static final long FACTOR = 0xD6E8FEB86659FD93L;
 
