@@ -12,6 +12,7 @@ run_checkout() {
   case "${1-}" in
     test) shift; find_jdk; run_tests "$@" ;;
     soak) shift; find_jdk; soak "$@" ;;
+    lint) shift; find_jdk; lint "$@" ;;
     fmt) find_jdk; maven -q spotless:apply ;;
     bench) shift; find_jdk; build_if_stale; build_bench_if_stale; run_bench "$@" ;;
     build) find_jdk; build_if_stale; say "built: $dist/lib" ;;

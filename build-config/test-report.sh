@@ -78,3 +78,30 @@ report_reasons() {
     }
   ' "$1"
 }
+
+# tests/suites.txt, with the times of the suites that have just run.
+table_with_measured_times() {
+  local name tier seconds owners line
+  while IFS= read -r line; do
+    read -r name tier seconds owners <<< "$line"
+    if [[ $name == *IT && $tier != soak ]]; then
+      printf '%-22s %-5s %4d  %s\n' "$name" "$tier" "$(measured_seconds "$name" "$seconds")" "$owners"
+    else
+      printf '%s\n' "$line"
+    fi
+  done < "$root/tests/suites.txt"
+}
+
+# Takes a suite, and what to print if it has no report.
+measured_seconds() {
+  local report=("$root"/tests/target/failsafe-reports/TEST-*."$1".xml)
+  if [ -f "${report[0]}" ]; then report_counts "${report[0]}" | LC_ALL=C awk '{ print int($4) + 1 }'; else echo "$2"; fi
+}
+
+# How many times longer than in the table the suites of the last run took. At least 1, because a suite that was skipped took no time.
+slowness() {
+  local name seconds
+  awk '$2 == "short" || $2 == "long" { print $1, $3 }' "$root/tests/suites.txt" | while read -r name seconds; do
+    echo "$seconds $(measured_seconds "$name" '')"
+  done | LC_ALL=C awk 'NF == 2 { listed += $1; measured += $2 } END { print (measured > listed ? measured / listed : 1) }'
+}

@@ -1,18 +1,45 @@
-# Installs the programs that tests need.
+# Installs the programs that tests need and Maven does not bring. A test whose program is missing is skipped, and counted so.
 
-# What tests need that Maven does not bring: a real Redis to compare with, a client in another language, etcd, a browser. Without them
-# those tests are skipped and counted so.
-install_for_tests() {
-  local as_root=() missing=() module
-  if ! { command -v redis-server && command -v redis-cli; } >/dev/null; then missing+=(redis-server redis-tools); fi
-  for module in redis celery rq django_redis flake8; do
-    if ! { python3 -c "import $module" || /usr/bin/python3 -c "import $module"; } 2>/dev/null; then missing+=("python3-${module//_/-}"); fi
-  done
-  command -v sidekiq >/dev/null || missing+=(ruby-sidekiq)
-  command -v prometheus-redis-exporter >/dev/null || missing+=(prometheus-redis-exporter)
-  command -v faketime >/dev/null || missing+=(faketime)
-  command -v etcd >/dev/null || missing+=(etcd-server)
-  command -v chromium >/dev/null || command -v chromium-browser >/dev/null || command -v google-chrome >/dev/null || missing+=(chromium)
+# The short tier needs no more than these. Redis and Valkey both ship bin/redis-server, so each has its own prefix.
+install_for_unit_tests() {
+  apt_install redis-server redis-tools:redis-cli etcd-server:etcd
+  command -v minio >/dev/null || conda_install minio-server "$(tools_prefix)" minio "the S3 tests"
+  conda_install redis-server=8.8 "$root/target/tools/redis" redis-server "the tests that compare with Redis 8"
+  conda_install valkey-server=9.1 "$root/target/tools/valkey" valkey-server "the tests that compare with Valkey"
+}
+
+install_for_lint() {
+  apt_install python3-flake8 ruby
+}
+
+install_for_long_suites() {
+  local browser=(chromium)
+  ! { command -v chromium-browser || command -v google-chrome; } >/dev/null || browser=()
+  apt_install python3-{redis,celery,rq,django-redis,flake8} ruby-sidekiq:sidekiq prometheus-redis-exporter faketime ${browser[@]+"${browser[@]}"}
+  conda_install kubernetes-server=1.34 "$(tools_prefix)-kubernetes" kube-apiserver "the Kubernetes tests"
+  conda_install kubernetes-helm=4 "$(tools_prefix)-kubernetes" helm "the Kubernetes tests"
+}
+
+install_for_pods() {
+  conda_install kubernetes-client=1.34 "$(tools_prefix)-kubernetes" kubectl "the tests on pods"
+  conda_install coredns "$(tools_prefix)-kubernetes" coredns "the tests on pods"
+  conda_install nodejs=22 "$(tools_prefix)-nodejs" node "the tests on pods"
+}
+
+tools_prefix() { printf '%s\n' "${XDG_CACHE_HOME:-${HOME-}/.cache}/pika/tools"; }
+
+is_installed() {
+  local module=${1#python3-}
+  case "$1" in
+    python3-*) { python3 -c "import ${module//-/_}" || /usr/bin/python3 -c "import ${module//-/_}"; } 2>/dev/null ;;
+    *) command -v "${1#*:}" >/dev/null ;;
+  esac
+}
+
+# Takes Debian packages, as PACKAGE or PACKAGE:PROGRAM if the program has another name.
+apt_install() {
+  local as_root=() missing=() wanted
+  for wanted in "$@"; do is_installed "$wanted" || missing+=("${wanted%:*}"); done
   [ ${#missing[@]} -gt 0 ] || return 0
   if ! command -v apt-get >/dev/null; then
     say "missing: ${missing[*]}; tests that need them are skipped. Install them with your package manager."
@@ -31,25 +58,6 @@ install_for_tests() {
     ${as_root[@]+"${as_root[@]}"} env DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get -qq -y install "${missing[@]}"; } >&2; then
     say "that did not work: tests that need ${missing[*]} are skipped"
   fi
-}
-
-# Servers that Debian does not package, or not in these versions. Redis and Valkey both ship bin/redis-server, so each has its own prefix.
-install_from_conda() {
-  local tools=${XDG_CACHE_HOME:-${HOME-}/.cache}/pika/tools
-  command -v minio >/dev/null || conda_install minio-server "$tools" minio "the S3 tests"
-  conda_install redis-server=8.8 "$root/target/tools/redis" redis-server "the tests that import from Redis 8"
-  conda_install valkey-server=9.1 "$root/target/tools/valkey" valkey-server "the tests that import from Valkey"
-  conda_install kubernetes-server=1.34 "$tools-kubernetes" kube-apiserver "the Kubernetes tests"
-  conda_install kubernetes-helm=4 "$tools-kubernetes" helm "the Kubernetes tests"
-}
-
-install_for_pods() {
-  local tools=${XDG_CACHE_HOME:-${HOME-}/.cache}/pika/tools
-  install_from_conda
-  conda_install minio-server "$tools" minio "the tests on pods"
-  conda_install kubernetes-client=1.34 "$tools-kubernetes" kubectl "the tests on pods"
-  conda_install coredns "$tools-kubernetes" coredns "the tests on pods"
-  conda_install nodejs=22 "$tools-nodejs" node "the tests on pods"
 }
 
 conda_install() {

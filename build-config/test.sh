@@ -1,24 +1,34 @@
-# ./pika test and ./pika soak.
+# ./pika test, ./pika lint and ./pika soak.
+
+# The share of their seeds and programs that the randomized unit tests run in the short tier.
+readonly SHORT_SCALE=0.2
 
 test_usage() {
   cat <<'EOF'
-Usage: ./pika test [--quick] [MODULE] [maven arguments]
+Usage: ./pika test [--quick | --changed | --all] [MODULE] [maven arguments]
 
-  ./pika test                          checks, unit tests, black box tests with real processes
-  ./pika test --quick                  unit tests only, without the checks
+  ./pika test                          the unit tests with fewer seeds, and three suites with real processes
+  ./pika test --quick                  only the unit tests
+  ./pika test --changed                the tests for the last four hours' changes, and a rotating shard of the long suites;
+                                       --minutes=N caps the time (default 20)
+  ./pika test --all                    the static checks, and every test that is not a soak test
   ./pika test pika-node/wal-server     only that module's tests; pika-node means all its sub-modules
   ./pika test pika-node/engine -Dtest=FooTest
+  ./pika test -Dit.test=CrashIT        only these suites of tests/suites.txt
+  ./pika lint                          only the static checks
 
 The last line says how many tests passed, failed and were skipped; the exit code is 0 when none failed.
 EOF
 }
 
 run_tests() {
-  local goal=verify options=() selected=() module rc=0 apps_rc=0 unchecked="$root/target/unchecked" started=$SECONDS installed
+  local tier=short goal=verify minutes=20 options=() selected=() module rc=0 apps_rc=0 started=$SECONDS installed
   while [ $# -gt 0 ]; do
     case "$1" in
       -h | --help) test_usage; exit 0 ;;
-      --quick) goal=test; options+=(-Dquick) ;;
+      --quick) goal=test ;;
+      --all | --changed) tier=${1#--} ;;
+      --minutes=*) minutes=${1#*=}; [[ $minutes =~ ^[1-9][0-9]*$ ]] || die "--minutes takes a whole number above 0" ;;
       -*) options+=("$1") ;;
       *)
         [ -f "$root/$1/pom.xml" ] || die "there is no module $1; modules: $(modules | paste -sd ' ' -)"
@@ -28,28 +38,61 @@ run_tests() {
     esac
     shift
   done
-  install_for_tests
-  install_from_conda
-  if [ "$goal" = verify ] && [[ " ${selected[*]-tests} " == *" tests "* ]] && [ -f "$root/tests/apps/prepare.sh" ]; then
+  [[ $tier != short || " ${options[*]-}" != *" -Dit.test="* ]] || tier=named
+  install_for_unit_tests
+  if [ "$tier" != short ] && [ "$goal" = verify ] && [[ " ${selected[*]-tests} " == *" tests "* ]]; then
+    install_for_long_suites
     bash "$root/tests/apps/prepare.sh" || apps_rc=$?
   fi
   installed=$SECONDS
+  add_tier_options
   delete_from_targets surefire-reports failsafe-reports selected
   # The root pom skips the tests of the modules that are built only as dependencies, which lack this file.
   for module in ${selected[@]+"${selected[@]}"}; do mkdir -p "$root/$module/target" && : > "$root/$module/target/selected"; done
-  [ ${#selected[@]} -eq 0 ] || options=(-pl "$(IFS=,; echo "${selected[*]}")" -am -Dpika.selected ${options[@]+"${options[@]}"})
-  if [ "$goal" = test ]; then
-    note_unchecked
-  elif [ -f "$unchecked" ]; then
-    say "compiling everything anew: some of it was built without the checks"
-    delete_from_targets classes test-classes maven-status
-    rm -f "$unchecked"
-  fi
-  [ -n "${soaking-}" ] || ! make_scratch || options=("-Dtest.tmpdir=$scratch" ${options[@]+"${options[@]}"})
+  [ ${#selected[@]} -eq 0 ] || options=(-pl "$(IFS=,; echo "${selected[*]}")" -am -Dpika.selected "${options[@]}")
+  [ -n "${soaking-}" ] || ! make_scratch || options=("-Dtest.tmpdir=$scratch" "${options[@]}")
   # Every module's tests run, also after a failure; the counts decide the exit code. Two modules at a time: many tests wait.
-  maven -T 2 -Dmaven.test.failure.ignore=true ${options[@]+"${options[@]}"} "$goal" || rc=$?
+  maven -T 2 -Dmaven.test.failure.ignore=true "${options[@]}" "$goal" || rc=$?
   [ "$apps_rc" -eq 0 ] || say "tests/apps/prepare.sh failed (exit code $apps_rc); see the start of this output"
+  [ "$tier" != all ] || { mkdir -p "$root/target" && table_with_measured_times > "$root/target/suites.txt"; }
   count_tests "$rc" $((installed - started)) $((SECONDS - installed)) && [ "$apps_rc" -eq 0 ]
+}
+
+# Puts the options of run_tests's tier before the user's, which therefore win.
+add_tier_options() {
+  local own=(-Dquick) selection
+  case "$tier" in
+    short)
+      own+=("-Dit.test=$(awk '$2 == "short" { print $1 }' "$root/tests/suites.txt" | paste -sd , -)")
+      [[ " ${options[*]-}" == *" -Dtest="* ]] || own+=("-Dpika.scale=$SHORT_SCALE") ;;
+    named) [[ " ${options[*]}" == *" -Dtest="* ]] || own+=(-Dtest=none) ;;
+    changed)
+      # Three minutes are kept for Maven, the edited unit tests and the AOT caches.
+      selection=$("$java_home/bin/java" "$root/testkit/src/main/java/io/pika/testkit/suites/SelectionMain.java" "$root" \
+        $(((minutes - 3) * 60 - (SECONDS - started))) "$(slowness)") || die "the tests could not be selected"
+      # shellcheck disable=SC2206 # two words
+      own+=($selection -Dfailsafe.failIfNoSpecifiedTests=false) ;;
+    all) own=() ;;
+  esac
+  if [ "$tier" = all ]; then discard_unchecked_classes; else note_unchecked; fi
+  options=(-Dsurefire.failIfNoSpecifiedTests=false ${own[@]+"${own[@]}"} ${options[@]+"${options[@]}"})
+}
+
+# Formatting, Error Prone and NullAway for Java, tsc and oxlint for the console, and the linters of the test applications.
+lint() {
+  [ $# -eq 0 ] || die "lint takes no arguments"
+  install_for_lint
+  bash "$root/tests/apps/prepare.sh"
+  discard_unchecked_classes
+  maven -q -T 2 -DskipTests package
+  say "the static checks passed"
+}
+
+discard_unchecked_classes() {
+  [ -f "$root/target/unchecked" ] || return 0
+  say "compiling everything anew: some of it was built without the checks"
+  delete_from_targets classes test-classes maven-status
+  rm -f "$root/target/unchecked"
 }
 
 # Sets $scratch to a new directory in memory, if there is room and programs can run from it. Syncs then cost nothing,
@@ -74,8 +117,9 @@ soak_usage() {
   cat <<'EOF'
 Usage: ./pika soak [SEEDS | scenarios | serverless | operations | tiering | kubernetes | upgrade | full SUITE]
 
-  ./pika soak [SEEDS]      the simulations, each with that many seeds (default 2000: an hour or two on two cores)
-  ./pika soak scenarios    the long integration tests that ./pika test skips
+  ./pika soak              the scenarios and, if they pass, the simulations with 2000 seeds; several hours on two cores
+  ./pika soak SEEDS        the simulations, each with that many seeds
+  ./pika soak scenarios    the integration tests that ./pika test --all skips
   ./pika soak serverless   100 faults in an encrypted serverless cluster; takes -Dpika.faults=N and -Dpika.seed=N
   ./pika soak operations   30 minutes of stalled, full and unmounted disks and pauses; needs root; takes -Dpika.minutes=N
   ./pika soak tiering      5 GB on MinIO through 500 MB of caches; needs 20 GB of disk; takes -Dpika.megabytes=N
@@ -93,11 +137,12 @@ EOF
 # Tests that take too long for every run. They use the disk, and run one suite at a time.
 soak() {
   local soaking=yes
-  local black_box=(tests -Dpika.test.processes=1 -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false -Dpika.soak=true)
+  local black_box=(tests -Dpika.test.processes=1 -Dfailsafe.failIfNoSpecifiedTests=false -Dpika.soak=true)
   local upgrades=ReleasedApiIT,UpgradeIT,ServerlessUpgradeIT
   case "${1-}" in
     -h | --help) soak_usage; exit 0 ;;
-    scenarios) shift; run_tests "${black_box[@]}" -Dgroups=soak "$@"; return ;;
+    '') (soak scenarios) && soak 2000; return ;;
+    scenarios) shift; run_tests "${black_box[@]}" '-Dit.test=*IT' -Dgroups=soak "$@"; return ;;
     serverless) shift; run_tests "${black_box[@]}" -Dit.test=ServerlessHistoryIT,SeparateRolesIT,ServerlessUpIT "$@"; return ;;
     operations) shift; soak full OperatingFaultsIT "$@"; return ;;
     tiering) shift; soak full LargeTableIT "$@"; return ;;
@@ -114,8 +159,8 @@ soak() {
       esac
       run_tests "${black_box[@]}" "-Dit.test=$upgrades" "$@"; return ;;
   esac
-  [[ ${1-2000} =~ ^[1-9][0-9]*$ ]] || die "soak takes scenarios, serverless, operations, tiering, kubernetes, upgrade, full or a number of seeds, such as 100000"
+  [[ $1 =~ ^[1-9][0-9]*$ ]] || die "soak takes scenarios, serverless, operations, tiering, kubernetes, upgrade, full or a number of seeds, such as 100000"
   run_tests --quick -Dtest.compilers= "-Dtest=*SimTest,HandOverTest,RulesAgainstRedisTest,TableKeySpacePropertyTest" \
-    -Dpika.rounds=100 -Dpika.acl.programs=3000 -Dpika.differential.programs=3000 -Dsurefire.failIfNoSpecifiedTests=false \
-    "-Dpika.seeds=${1-2000}" "-Dpika.storage.seeds=${1-2000}"
+    -Dpika.rounds=100 -Dpika.acl.programs=3000 -Dpika.differential.programs=3000 \
+    "-Dpika.seeds=$1" "-Dpika.storage.seeds=$1"
 }

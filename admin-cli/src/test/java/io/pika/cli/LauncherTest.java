@@ -44,6 +44,9 @@ class LauncherTest {
     Files.createDirectories(project.resolve("admin-cli/src/main/java"));
     Files.writeString(project.resolve("pom.xml"), "");
     Files.writeString(project.resolve("admin-cli/pom.xml"), "");
+    script(project.resolve("tests/apps/prepare.sh"), "echo prepares the applications");
+    Files.writeString(project.resolve("tests/suites.txt"),
+        "# comment\nOneIT short 10 cli\nTwoIT short 20 cli\nLongIT long 30 cli\n");
     script(project.resolve("mvnw"),
         "echo \"maven $*\" >> maven.log; mkdir -p target/dist/lib; exit ${MAVEN_RC:-0}");
   }
@@ -277,6 +280,46 @@ class LauncherTest {
   }
 
   @Test
+  void eachTierRunsAndInstallsOnlyItsOwn() throws Exception {
+    jdk("jdk-25", "25");
+    fakeRedis();
+    assertThat(pika(Map.of(), "test").text()).doesNotContain("kubernetes", "chromium", "applications");
+    assertThat(lastMavenRun()).contains("-Dquick -Dit.test=OneIT,TwoIT -Dpika.scale=0.2 verify");
+    pika(Map.of(), "test", "--quick", "-Dtest=FooTest");
+    assertThat(lastMavenRun()).doesNotContain("pika.scale").endsWith("-Dtest=FooTest test");
+    assertThat(pika(Map.of(), "test", "-Dit.test=LongIT").text()).contains("kubernetes", "applications");
+    assertThat(lastMavenRun()).endsWith("-Dquick -Dtest=none -Dit.test=LongIT verify");
+    assertThat(pika(Map.of(), "test", "--all").text()).contains("kubernetes", "compiling everything anew");
+    assertThat(lastMavenRun()).doesNotContain("-Dquick", "-Dit.test", "pika.scale");
+    assertThat(pika(Map.of("MAVEN_RC", "1"), "lint").exitCode()).isEqualTo(1);
+    assertThat(lastMavenRun()).doesNotContain("-Dquick").endsWith("-DskipTests package");
+  }
+
+  @Test
+  void theTimesOfARunCorrectTheTableAndTheNextSelection() throws Exception {
+    script(jdk("jdk-25", "25").resolve("bin/java"),
+        "echo \"slowness $4\" >&2; echo -Dtest=none -Dit.test=LongIT");
+    fakeRedis();
+    Files.writeString(project.resolve("tests/pom.xml"), "");
+    script(project.resolve("mvnw"), """
+        echo "maven $*" >> maven.log; mkdir -p tests/target/failsafe-reports
+        echo '<testsuite time="24.5" tests="1">' > tests/target/failsafe-reports/TEST-io.pika.OneIT.xml""");
+    pika(Map.of(), "test", "--all");
+    assertThat(project.resolve("target/suites.txt")).content()
+        .isEqualToNormalizingWhitespace("# comment OneIT short 25 cli TwoIT short 20 cli LongIT long 30 cli");
+    assertThat(pika(Map.of(), "test", "--changed").text()).contains("slowness 2.5");
+    assertThat(lastMavenRun()).contains("-Dtest=none -Dit.test=LongIT");
+
+    pika(Map.of(), "soak");
+    assertThat(project.resolve("maven.log")).content().contains("-Dgroups=soak");
+    assertThat(lastMavenRun()).contains("-Dpika.seeds=2000");
+  }
+
+  private String lastMavenRun() throws IOException {
+    return Files.readAllLines(project.resolve("maven.log")).getLast();
+  }
+
+  @Test
   void soakSelectsItsTestsAndPassesArgumentsOn() throws Exception {
     jdk("jdk-25", "25");
     fakeRedis();
@@ -286,7 +329,8 @@ class LauncherTest {
     assertThat(project.resolve("maven.log")).content().contains("-Dit.test=ServerlessHistoryIT",
         "-Dpika.soak=true", "-Dpika.faults=5 verify");
     pika(Map.of(), "soak", "scenarios");
-    assertThat(project.resolve("maven.log")).content().contains("-Dpika.soak=true -Dgroups=soak");
+    assertThat(project.resolve("maven.log")).content()
+        .contains("-Dpika.soak=true -Dit.test=*IT -Dgroups=soak");
     pika(Map.of(), "soak", "tiering", "-Dpika.megabytes=9");
     assertThat(project.resolve("maven.log")).content()
         .contains("-Dpika.full=true -Dit.test=LargeTableIT -Dpika.megabytes=9");

@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Marks a long scenario that only {@code ./pika soak} runs. Its feature must keep a shorter test in {@code ./pika test}. */
+/** Marks a long scenario that only {@code ./pika soak} runs. */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("soak")

@@ -3,13 +3,14 @@ package io.pika.manager.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.Acks;
+import io.pika.testkit.Scale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** {@code -Dpika.seeds=N} runs more than the usual number. A seed that failed gets a test with a name of its own. */
 final class FailoverSimTest {
-  private static final int SEEDS = Integer.getInteger("pika.seeds", 300);
+  private static final int SEEDS = Scale.count("pika.seeds", 300);
   private static final int STEPS = 200;
 
   @Test

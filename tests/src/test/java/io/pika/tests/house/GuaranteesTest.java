@@ -3,7 +3,6 @@ package io.pika.tests.house;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.commons.support.AnnotationSupport.isAnnotated;
 
-import io.pika.tests.Soak;
 import io.pika.tests.house.Sources.Source;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
@@ -21,19 +20,19 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.platform.commons.annotation.Testable;
 
-/** Each guarantee in docs/testing.md names integration tests that a plain {@code ./pika test} runs. A class name means all of its tests. */
+/** Each guarantee in docs/testing.md names integration tests that some tier runs. A class name means all of its tests. */
 final class GuaranteesTest {
   private static final String ROOT = "tests/src/test/java/";
   private static final String HEADER = "| Guarantee | Checked by |";
-  private static final List<Class<? extends Annotation>> NOT_BY_DEFAULT = List.of(Soak.class, Disabled.class,
+  private static final List<Class<? extends Annotation>> IN_NO_TIER = List.of(Disabled.class,
       EnabledIfSystemProperty.class, EnabledIfEnvironmentVariable.class);
   private static final Pattern SIZE_ASSUMPTION = Pattern
-      .compile("\\bassum\\w+\\([^;]*(pika\\.full|pika\\.soak|Sizes\\.)");
+      .compile("\\bassum\\w+\\([^;]*(pika\\.full|Sizes\\.)");
   private static final List<Source> SUITES = Sources.all().stream()
       .filter(file -> file.name().startsWith(ROOT) && file.name().endsWith("IT.java")).toList();
 
   @Test
-  void everyGuaranteeHasATestInTheDefaultRun() throws Exception {
+  void everyGuaranteeHasATestInSomeTier() throws Exception {
     List<String> listed = listedTests();
     assertThat(listed).as("tests in the tables with the header " + HEADER).isNotEmpty();
     List<String> problems = new ArrayList<>();
@@ -48,8 +47,8 @@ final class GuaranteesTest {
     assertThat(problems("")).containsExactly("does not exist");
     assertThat(problems("AbsentIT")).containsExactly("does not exist");
     assertThat(problems("AcksIT.start")).containsExactly("does not exist");
-    assertThat(problems("ScaleIT.aClusterHoldsManyTables")).contains("is skipped by @Soak");
-    assertThat(problems("BankIT")).contains("is skipped by @Soak");
+    assertThat(problems("ScaleIT.aClusterHoldsManyTables")).isEmpty();
+    assertThat(problems("BankIT")).isEmpty();
     assertThat(problems("KubernetesIT.poolAndResourcesRecoverFromOutages"))
         .containsExactly("is skipped by @EnabledIfSystemProperty");
     assertThat(problems("FailoverTimesIT")).contains("assumes a larger run");
@@ -69,7 +68,7 @@ final class GuaranteesTest {
     return tests;
   }
 
-  /** Why {@code Class} or {@code Class.method} does not run by default; empty if it does. */
+  /** Why {@code Class} or {@code Class.method} does not run in any tier; empty if it does. */
   private static List<String> problems(String test) throws ClassNotFoundException {
     String[] parts = test.split("\\.", 2);
     Optional<Source> source = SUITES.stream().filter(file -> file.name().endsWith("/" + parts[0] + ".java"))
@@ -87,7 +86,7 @@ final class GuaranteesTest {
     List<AnnotatedElement> elements = new ArrayList<>(methods);
     elements.add(suite);
     List<String> problems = new ArrayList<>();
-    for (Class<? extends Annotation> annotation : NOT_BY_DEFAULT) {
+    for (Class<? extends Annotation> annotation : IN_NO_TIER) {
       if (elements.stream().anyMatch(element -> element.getAnnotationsByType(annotation).length > 0)) {
         problems.add("is skipped by @" + annotation.getSimpleName());
       }

@@ -1,12 +1,13 @@
 package io.pika.tests.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.Ports;
+import io.pika.core.bytes.Bytes;
+import io.pika.core.model.LoginToken;
 import io.pika.testkit.dataset.MixedDataset;
+import io.pika.testkit.dataset.SearchModel;
 import io.pika.testkit.differential.Call;
 import io.pika.testkit.differential.Compatibility;
 import io.pika.testkit.differential.Differential;
@@ -17,20 +18,18 @@ import io.pika.testkit.differential.RespTarget;
 import io.pika.testkit.differential.Target;
 import io.pika.testkit.differential.TransactionGrammar;
 import io.pika.testkit.differential.Vocabulary;
-import io.pika.testkit.process.AdminApi;
-import io.pika.cli.local.Member;
 import io.pika.testkit.process.Pause;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RedisServer;
+import io.pika.testkit.wire.HttpSocket;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import io.pika.tests.Sizes;
-import io.pika.tests.serverless.ApplicationSuite;
 import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -41,53 +40,34 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One standalone server, from {@code ./pika up --standalone} until it has grown into a cluster. {@code ./pika soak full StandaloneIT} kills it 50 times. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+/** The main features on one standalone server. {@code ./pika soak full StandaloneIT} kills it 50 times. */
 class StandaloneIT {
-  private static final int BASE = Launcher.freeBase(12_520);
   private static final long SEED = Sizes.seed("StandaloneIT");
   private static final int PIPELINE = 16;
 
+  private static StandaloneServer server;
   private static Launcher pika;
-  private static AdminApi api;
 
   @BeforeAll
   static void start(@TempDir Path temporary) throws Exception {
-    pika = Launcher.ofCheckout(temporary, Map.of());
-    if (!Boolean.getBoolean("pika.full")) {
-      pika = pika.with(Launcher.SHORT_LIVED);
-    }
-    pika.succeed("up", "--standalone", "--base-port", Integer.toString(BASE));
-    api = new AdminApi(URI.create("http://127.0.0.1:" + new Ports(BASE).managerRest()),
-        Files.readString(new ClusterDir(pika.dir()).adminToken()).strip());
+    server = StandaloneServer.start(temporary, 12_520);
+    pika = server.pika();
   }
 
   @AfterAll
   static void stop() throws Exception {
-    api.close();
-    pika.run("down", "--purge", "--yes", "--kill");
+    server.stop();
   }
 
-  private static void createTenant(String name) {
-    api.post("/tenants", Map.of("name", name, "password", TestCluster.passwordOf(name))).good();
-  }
-
-  private static RespConnection connect(String login) throws IOException {
-    RespConnection client = RespConnection.open("127.0.0.1", BASE, ServerlessCluster.TIMEOUT);
-    assertThat(client.call("AUTH", login, TestCluster.passwordOf(login.split("/", -1)[0])))
-        .isEqualTo(RespValue.OK);
-    return client;
+  @Test
+  void runsTheFirstLinesOfTheReadme() throws Exception {
+    assumeTrue(RedisServer.program().isPresent(), "Redis is not installed");
+    assertThat(server.readme().runRestOfFirstBlock()).isGreaterThan(1);
   }
 
   @Test
@@ -101,11 +81,11 @@ class StandaloneIT {
   @Test
   void answersAsRedis(@TempDir Path directory) {
     assumeTrue(RedisServer.program().isPresent(), "redis-server is not installed");
-    createTenant("compared");
+    server.createTenant("compared");
     Vocabulary words = Vocabulary.scattered();
     try (RedisServer redis = RedisServer.start(directory, "proto-max-bulk-len", "64mb");
         Target judge = new RespTarget("127.0.0.1", redis.port());
-        Target tested = new RespTarget("127.0.0.1", BASE,
+        Target tested = new RespTarget("127.0.0.1", server.port(),
             Call.of("AUTH", "compared", TestCluster.passwordOf("compared")))) {
       Differential differential = new Differential(judge, tested, Compatibility.OVER_SLOTS);
       assertThat(differential.search(Grammars.allTypes(words, Payloads.of(judge)), SEED, Sizes.of(100, 3000)))
@@ -118,23 +98,74 @@ class StandaloneIT {
     }
   }
 
-  @TestFactory
-  Stream<DynamicTest> runsApplications(@TempDir Path logs) {
-    api.post("/tables?wait=15", Map.of("name", "shop", "password", "shop-secret", "serverless", true)).good();
-    return new ApplicationSuite(new ApplicationSuite.Server(api, BASE, BASE, () -> {}), "shop", "shop-secret",
-        logs).tests();
+  @Test
+  void tenantsReachOnlyTheirOwnDataOverRespAndHttp() throws IOException {
+    for (String tenant : List.of("north", "south")) {
+      server.createTenant(tenant);
+      assertThat(http(tenant, tenant, "/set/owner/" + tenant)).isEqualTo("200 {'result':'OK'}");
+    }
+    try (RespConnection north = server.connect("north"); RespConnection south = server.connect("south")) {
+      assertThat(south.call("GET", "owner").text()).isEqualTo("south");
+      assertThat(north.call("SELECT", "south/db0").isError()).isTrue();
+      assertThat(north.call("AUTH", "south", TestCluster.passwordOf("north")).isError()).isTrue();
+      assertThat(north.call("GET", "owner").text()).isEqualTo("north");
+      assertThat(north.call("CLIENT", "LIST").text()).doesNotContain("south");
+    }
+    assertThat(http("north", "north", "/get/owner")).isEqualTo("200 {'result':'north'}");
+    assertThat(http("south", "north", "/get/owner")).startsWith("401 ");
+  }
+
+  private static String http(String user, String ownerOfPassword, String path) throws IOException {
+    try (HttpSocket http = new HttpSocket(new Ports(server.port()).httpApi())) {
+      return http.call(new LoginToken(user, Bytes.of(TestCluster.passwordOf(ownerOfPassword))).encode(), path,
+          "");
+    }
+  }
+
+  /** The suspend comes first, so that both read folded data from the object store. */
+  @Test
+  void aBranchAndARestoreBringBackFlushedData() throws Exception {
+    MixedDataset dataset = new MixedDataset(2);
+    server.createTenant("undo");
+    try (RespConnection client = server.connect("undo")) {
+      dataset.write(client);
+      pika.succeed("table", "suspend", "undo/db0");
+      String beforeFlush = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
+      pika.succeed("table", "branch", "undo/db0", "undo/copy");
+      assertThat(client.call("FLUSHDB")).isEqualTo(RespValue.OK);
+      try (RespConnection branch = server.connect("undo/copy")) {
+        dataset.verify(branch);
+      }
+      assertThat(client.call("DBSIZE").number()).isZero();
+
+      pika.succeed("table", "restore", "undo/db0", "--at", beforeFlush);
+      dataset.verify(client);
+    }
+  }
+
+  @Test
+  void searchesEqualAModelAcrossASuspend() throws Exception {
+    SearchModel model = new SearchModel(1, 100);
+    server.createTenant("search");
+    try (RespConnection client = server.connect("search")) {
+      SearchModel.createIndexes(client);
+      model.write(client, 200);
+      pika.succeed("table", "suspend", "search/db0");
+      model.write(client, 100);
+      assertThat(model.check(client, 5)).isGreaterThan(20);
+    }
   }
 
   /** Each tenant appends consecutive numbers to a list. Some kills race a suspend. */
   @Test
   void killsLoseNoAcknowledgedWrite() throws Exception {
     List<String> tenants = List.of("first", "second", "third");
-    tenants.forEach(StandaloneIT::createTenant);
+    tenants.forEach(server::createTenant);
     Map<String, Long> acknowledged = new ConcurrentHashMap<>();
     Random random = new Random(SEED);
     int kills = Sizes.of(2, 50);
     for (int kill = 0; kill < kills; kill++) {
-      ProcessHandle server = pika.processes().getFirst();
+      ProcessHandle process = pika.processes().getFirst();
       try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
         CountDownLatch writing = new CountDownLatch(tenants.size());
         List<Future<?>> writers = tenants.stream()
@@ -144,21 +175,21 @@ class StandaloneIT {
           assertThat(writing.await(2, TimeUnit.MINUTES)).isTrue();
           Pause.millis(random.nextInt(1000));
           if (random.nextBoolean()) {
-            api.post(TestCluster.path("first/db0") + "/suspend", Map.of()).good();
+            server.api().post(TestCluster.path("first/db0") + "/suspend", Map.of()).good();
             Pause.millis(random.nextInt(60));
           }
         } finally {
-          server.destroyForcibly();
+          process.destroyForcibly();
         }
         for (Future<?> writer : writers) {
           writer.get();
         }
       }
-      ServerlessCluster.await("the server has ended", () -> !server.isAlive());
+      ServerlessCluster.await("the server has ended", () -> !process.isAlive());
       pika.succeed("up");
     }
     for (String tenant : tenants) {
-      try (RespConnection client = connect(tenant)) {
+      try (RespConnection client = server.connect(tenant)) {
         List<Long> numbers = client.call("LRANGE", "log", "0", "-1").items().stream()
             .map(item -> Long.valueOf(item.text())).toList();
         assertThat((long) numbers.size()).isGreaterThanOrEqualTo(acknowledged.get(tenant));
@@ -172,7 +203,7 @@ class StandaloneIT {
   private static void appendUntilKilled(String tenant, Map<String, Long> acknowledged,
       CountDownLatch writing) {
     boolean hasWritten = false;
-    try (RespConnection client = connect(tenant)) {
+    try (RespConnection client = server.connect(tenant)) {
       long before = acknowledged.getOrDefault(tenant, 0L);
       long length = client.call("LLEN", "log").number();
       assertThat(length).as(tenant).isBetween(before, before + PIPELINE);
@@ -199,43 +230,5 @@ class StandaloneIT {
         writing.countDown();
       }
     }
-  }
-
-  /** One table is only in the object store, one is a branch, and the end of a third is only in the WAL. */
-  @Test
-  @Order(Integer.MAX_VALUE)
-  void growsIntoAClusterWithEqualContents() throws Exception {
-    MixedDataset dataset = new MixedDataset(Sizes.of(2, 20));
-    for (String tenant : List.of("asleep", "awake")) {
-      createTenant(tenant);
-      try (RespConnection client = connect(tenant)) {
-        dataset.write(client);
-      }
-    }
-    pika.succeed("table", "branch", "asleep/db0", "asleep/copy");
-    pika.succeed("table", "suspend", "asleep/db0");
-    try (RespConnection client = connect("awake")) {
-      MixedDataset.pipeline(client, List.of(List.of("SELECT", "1"), List.of("SET", "last", "write")));
-    }
-
-    Files.writeString(new ClusterDir(pika.dir()).settings(new Member.Standalone()), "maxclients: 500\n");
-    assertThat(pika.succeed("up", "--serverless").err()).contains("the cluster does not read",
-        "standalone.yaml");
-    ServerlessCluster.await("the WAL has three voters",
-        () -> api.get("/serverless").good().get("walGroups").valueStream()
-            .allMatch(
-                group -> group.get("state").asString().equals("healthy") && group.get("voters").size() == 3));
-    pika.succeed("tenant", "set", "awake", "--compute", "dedicated");
-    pika.succeed("down", "--kill", "node-1");
-    for (String login : List.of("asleep", "asleep/copy", "awake")) {
-      try (RespConnection client = connect(login)) {
-        await().atMost(ServerlessCluster.TIMEOUT).until(() -> !client.call("DBSIZE").isError());
-        dataset.verify(client);
-      }
-    }
-    try (RespConnection client = connect("awake/db1")) {
-      assertThat(client.call("SET", "last", "in the cluster", "GET").text()).isEqualTo("write");
-    }
-    assertThat(pika.run("up", "--standalone").err()).contains("cannot become a standalone server");
   }
 }

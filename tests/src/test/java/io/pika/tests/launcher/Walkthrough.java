@@ -29,18 +29,22 @@ final class Walkthrough {
   private final int base;
   private final Deque<String> remaining = new ArrayDeque<>();
   private final Map<String, String> values = new HashMap<>();
+  private int linesAfterFirstBlock;
 
   Walkthrough(String page, Launcher pika, int base) throws IOException {
     this.pika = pika;
     this.base = base;
     boolean code = false;
+    int blocks = 0;
     for (String line : Files.readAllLines(Launcher.root().resolve(page))) {
       if (line.startsWith("```")) {
         code = !code;
+        blocks += code ? 1 : 0;
       } else if (code && !line.isBlank() && !DEVELOPMENT.matcher(line).find()) {
         assertThat(line).as("a command of %s that this test may run", page)
             .matches("(\\./pika|redis-cli|cat|echo|head) .*");
         remaining.add(line);
+        linesAfterFirstBlock += blocks > 1 ? 1 : 0;
       }
     }
   }
@@ -57,6 +61,15 @@ final class Walkthrough {
   Run runThrough(String text) throws Exception {
     runUntil(text);
     return runNext();
+  }
+
+  /** Returns how many lines it ran. */
+  int runRestOfFirstBlock() throws Exception {
+    int lines = remaining.size() - linesAfterFirstBlock;
+    for (int line = 0; line < lines; line++) {
+      runNext();
+    }
+    return lines;
   }
 
   void runRest() throws Exception {

@@ -12,6 +12,7 @@ import io.pika.node.store.api.WatchStamp;
 import io.pika.node.transaction.participant.Participant;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
+import io.pika.testkit.Scale;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The commit protocol under crashes and network faults. {@code -Dpika.seed} sets the first seed, and {@code -Dpika.seeds} their number. */
 class TransactionSimTest {
   private static final long FIRST_SEED = Long.getLong("pika.seed", 1);
-  private static final int SEEDS = Integer.getInteger("pika.seeds",
+  private static final int SEEDS = Scale.count("pika.seeds",
       Boolean.getBoolean("pika.full") ? 3000 : 50);
 
   private final SimulatedCluster cluster = new SimulatedCluster(FIRST_SEED, Bug.NONE);

@@ -11,6 +11,7 @@ import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
 import io.pika.proxy.protocol.Request;
+import io.pika.testkit.Scale;
 import io.pika.testkit.redis.RedisServer;
 import io.pika.testkit.wire.RespConnection;
 import java.io.IOException;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * so words are compared without their order.
  */
 class RulesAgainstRedisTest {
-  private static final int PROGRAMS = Integer.getInteger("pika.acl.programs", 80);
+  private static final int PROGRAMS = Scale.count("pika.acl.programs", 80);
   private static final long SEED = Long.getLong("pika.acl.seed", System.nanoTime());
   private static final int STEPS = 6;
   private static final int TRIES = 12;

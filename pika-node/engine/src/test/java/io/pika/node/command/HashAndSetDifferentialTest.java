@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.node.command.args.Limits;
 import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.testkit.Scale;
 import io.pika.testkit.differential.Compatibility;
 import io.pika.testkit.differential.Differential;
 import io.pika.testkit.differential.Differential.Difference;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Hashes and sets by themselves against a redis-server: programs in which they meet more often than in {@link DifferentialTest}. */
 class HashAndSetDifferentialTest {
-  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 1_500);
+  private static final int PROGRAMS = Scale.count("pika.differential.programs", 1_500);
   private static final long SEED = Long.getLong("pika.differential.seed", System.nanoTime());
 
   @TempDir private static Path directory;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.node.command.args.Limits;
 import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.testkit.Scale;
 import io.pika.testkit.differential.Call;
 import io.pika.testkit.differential.Compatibility;
 import io.pika.testkit.differential.Differential;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sorted sets against a redis-server, as {@link DifferentialTest} does it for all commands together. */
 class SortedSetDifferentialTest {
-  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 2_000);
+  private static final int PROGRAMS = Scale.count("pika.differential.programs", 2_000);
   private static final long SEED = Long.getLong("pika.differential.seed", System.nanoTime());
 
   @TempDir private static Path directory;

@@ -9,6 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
 import io.pika.proxy.protocol.Request;
+import io.pika.testkit.Scale;
 import io.pika.testkit.redis.RedisServer;
 import io.pika.testkit.wire.RespConnection;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,7 @@ class ScriptDifferentialTest {
   @Test
   void randomProgramsSayWhatTheySayInRedis() throws Exception {
     assumeTrue(RedisServer.program().isPresent(), "redis-server is not installed");
-    int programs = Integer.getInteger("pika.differential.programs", 300);
+    int programs = Scale.count("pika.differential.programs", 300);
     long seed = Long.getLong("pika.differential.seed", 1);
     List<String> differences = new ArrayList<>();
     ScriptRunner runner = new ScriptRunner(

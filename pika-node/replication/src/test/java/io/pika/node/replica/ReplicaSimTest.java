@@ -2,13 +2,14 @@ package io.pika.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.testkit.Scale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Replay one seed with {@code -Dpika.seed=N}, many with {@code -Dpika.seeds=N}. */
 class ReplicaSimTest {
-  private static final int SEEDS = Integer.getInteger("pika.seeds", 500);
+  private static final int SEEDS = Scale.count("pika.seeds", 500);
   private static final int STEPS = 400;
 
   @Test

@@ -2,6 +2,7 @@ package io.pika.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.testkit.Scale;
 import io.pika.testkit.differential.Call;
 import io.pika.testkit.differential.Compatibility;
 import io.pika.testkit.differential.Differential;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random programs without hash tags on 64 slots on one node and on three. More programs: {@code -Dpika.differential.programs=20000}. */
 class AtomicTableDifferentialTest {
-  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 100);
+  private static final int PROGRAMS = Scale.count("pika.differential.programs", 100);
   private static final long SEED = Long.getLong("pika.differential.seed", System.nanoTime());
   private static final Vocabulary WORDS = Vocabulary.scattered();
 

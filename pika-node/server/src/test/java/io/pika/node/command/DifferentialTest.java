@@ -11,6 +11,7 @@ import io.pika.node.store.StoreBench;
 import io.pika.node.store.api.StoreOptions;
 import io.pika.node.store.format.PackedRows;
 import io.pika.proxy.rdb.Model;
+import io.pika.testkit.Scale;
 import io.pika.testkit.differential.BitmapGrammar;
 import io.pika.testkit.differential.Call;
 import io.pika.testkit.differential.Compatibility;
@@ -50,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dpika.differential.seed=...}.
  */
 class DifferentialTest {
-  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 3_000);
+  private static final int PROGRAMS = Scale.count("pika.differential.programs", 3_000);
   private static final long SEED = Long.getLong("pika.differential.seed", System.nanoTime());
   private static final int TINY_STORES = 5;
   private static final long VALUE_BYTES_MAX = 1 << 20;

@@ -9,6 +9,7 @@ import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.CommandDocs;
 import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.protocol.Support;
+import io.pika.testkit.Scale;
 import io.pika.testkit.differential.Call;
 import io.pika.testkit.differential.CurrentGrammars;
 import io.pika.testkit.differential.Differential;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands added after Redis 7.0, against Redis 8.8 and Valkey 9.1. */
 class CurrentCommandsTest {
-  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 300);
+  private static final int PROGRAMS = Scale.count("pika.differential.programs", 300);
   private static final long SEED = Long.getLong("pika.differential.seed", 1);
 
   @TempDir private static Path directory;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.node.log.FsyncMode;
+import io.pika.testkit.Scale;
 import io.pika.testkit.differential.BitmapGrammar;
 import io.pika.testkit.differential.Call;
 import io.pika.testkit.differential.Grammar;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Keyspace notifications: which, on which channels, in which order, as a redis-server sends them. */
 @Timeout(300)
 class KeyEventsTest {
-  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 150);
+  private static final int PROGRAMS = Scale.count("pika.differential.programs", 150);
   private static final long SEED = Long.getLong("pika.differential.seed", System.nanoTime());
   private static final String LETTERS = "KEg$shzx";
 

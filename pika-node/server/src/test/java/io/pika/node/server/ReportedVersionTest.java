@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.node.log.FsyncMode;
+import io.pika.testkit.Scale;
 import io.pika.testkit.differential.Call;
 import io.pika.testkit.differential.CurrentGrammars;
 import io.pika.testkit.differential.Differential;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Older commands whose replies changed up to Redis 7.4, the version that a finalized node reports. The oracle is Redis 8.8. */
 @Timeout(120)
 class ReportedVersionTest {
-  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 500);
+  private static final int PROGRAMS = Scale.count("pika.differential.programs", 500);
   private static final long SEED = Long.getLong("pika.differential.seed", 1);
 
   @TempDir private static Path directory;

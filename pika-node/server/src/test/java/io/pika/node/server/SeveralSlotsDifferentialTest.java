@@ -8,6 +8,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.node.log.FsyncMode;
+import io.pika.testkit.Scale;
 import io.pika.testkit.differential.BitmapGrammar;
 import io.pika.testkit.differential.Call;
 import io.pika.testkit.differential.Compatibility;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * session's node, half by its neighbour. More programs: {@code -Dpika.differential.programs=20000}.
  */
 class SeveralSlotsDifferentialTest {
-  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 300);
+  private static final int PROGRAMS = Scale.count("pika.differential.programs", 300);
   private static final long SEED = Long.getLong("pika.differential.seed", System.nanoTime());
 
   @Test

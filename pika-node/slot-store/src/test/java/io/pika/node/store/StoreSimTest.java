@@ -10,6 +10,7 @@ import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.engine.EngineVolume;
 import io.pika.node.store.engine.MapEngine;
 import io.pika.node.store.rocksdb.RocksMemoryVolume;
+import io.pika.testkit.Scale;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StoreSimTest {
   private static final int SLOTS = 3;
   private static final int KEYS = 12;
-  private static final int SEEDS = Integer.getInteger("pika.seeds", 50);
+  private static final int SEEDS = Scale.count("pika.seeds", 50);
   /** Further runs, which show that the store needs nothing of RocksDB beyond the engine interface. */
   private static final int MAP_ENGINE_SEEDS = SEEDS / 5;
 

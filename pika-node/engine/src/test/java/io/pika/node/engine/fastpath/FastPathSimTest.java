@@ -27,6 +27,7 @@ import io.pika.proxy.protocol.ReplyEncoder;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.StreakRequests;
 import io.pika.proxy.routing.SlotHash;
+import io.pika.testkit.Scale;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * way only. Replies must be the same, and so must every byte of every record. {@code -Dpika.seeds=N} runs more.
  */
 class FastPathSimTest {
-  private static final int SEEDS = Integer.getInteger("pika.seeds", 40);
+  private static final int SEEDS = Scale.count("pika.seeds", 40);
   private static final int SLOTS = 4;
   private static final Table TABLE = new Table(1, "t", SLOTS, TableState.READY, false, "",
       List.of(new SlotRange(0, SLOTS - 1, 1, 1, List.of(1))));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.core.model.HashSlots;
 import io.pika.node.store.StoreBench;
 import io.pika.node.store.api.KeySpace;
+import io.pika.testkit.Scale;
 import io.pika.testkit.differential.Call;
 import io.pika.testkit.differential.CurrentGrammars;
 import io.pika.testkit.differential.Grammar;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Random transactions give the same replies and store the same data across slots as in one slot. */
 class TableKeySpacePropertyTest {
   private static final long SEED = Long.getLong("pika.differential.seed", 1);
-  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 200);
+  private static final int PROGRAMS = Scale.count("pika.differential.programs", 200);
   private static final List<String> KEYS = List.of("a", "b", "k", "key:1");
   /** Numbers replace each #, and keys each @. */
   private static final List<List<String>> LARGE = List.of(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.node.type.ElementRun;
 import io.pika.node.type.InMemoryKeySpace;
 import io.pika.node.type.Presence;
+import io.pika.testkit.Scale;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Whatever is done to a list, it is what a list in memory would be, and so are the counts of its places. */
 class ListsPropertyTest {
   private static final long SEED = Long.getLong("pika.lists.seed", System.nanoTime());
-  private static final int PROGRAMS = Integer.getInteger("pika.lists.programs", 40);
+  private static final int PROGRAMS = Scale.count("pika.lists.programs", 40);
   private static final int STEPS = 1_500;
   private static final byte[] KEY = {'k'};
 

@@ -7,6 +7,7 @@ import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
 import io.pika.node.type.InMemoryElements;
 import io.pika.node.type.rank.RankIndex.Shape;
+import io.pika.testkit.Scale;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * names make many levels.
  */
 class RankIndexPropertyTest {
-  private static final int SEEDS = Integer.getInteger("pika.ranks.seeds", 40);
+  private static final int SEEDS = Scale.count("pika.ranks.seeds", 40);
   private static final int CHANGES = 400;
   private static final byte NAMES = 's';
   private static final byte PART = 'c';

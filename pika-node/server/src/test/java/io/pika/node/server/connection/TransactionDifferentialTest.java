@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.node.log.FsyncMode;
 import io.pika.node.server.ServedNode;
+import io.pika.testkit.Scale;
 import io.pika.testkit.differential.Call;
 import io.pika.testkit.differential.Compatibility;
 import io.pika.testkit.differential.Differential;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Random transactions on one connection, here and at the leader's neighbour, against a redis-server. */
 @Timeout(600)
 class TransactionDifferentialTest {
-  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 400);
+  private static final int PROGRAMS = Scale.count("pika.differential.programs", 400);
   private static final long SEED = Long.getLong("pika.differential.seed", System.nanoTime());
 
   @TempDir Path directory = Path.of("");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memory.Slabs;
+import io.pika.testkit.Scale;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** So many keys that they are not sorted at once: looked at here and there, and changed between. */
 class EntryOrderTest {
-  private static final int SEEDS = Integer.getInteger("pika.seeds", 20);
+  private static final int SEEDS = Scale.count("pika.seeds", 20);
   private static final int STEPS = 3000;
   private static final int KINDS = 8;
   private static final int LOOKERS = 4;

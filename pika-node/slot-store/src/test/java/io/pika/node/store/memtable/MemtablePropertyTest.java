@@ -6,6 +6,7 @@ import io.pika.node.store.StoreBench;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memory.Slabs;
+import io.pika.testkit.Scale;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * any number, with walks in between or only at the end.
  */
 class MemtablePropertyTest {
-  private static final int SEEDS = Integer.getInteger("pika.layer.seeds", 60);
+  private static final int SEEDS = Scale.count("pika.layer.seeds", 60);
   private static final int STEPS = 1500;
 
   /** Sorted keys; ranges begin and end at one of them. */

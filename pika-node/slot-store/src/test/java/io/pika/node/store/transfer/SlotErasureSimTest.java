@@ -7,6 +7,7 @@ import io.pika.node.log.LogException;
 import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.store.StoreBench;
 import io.pika.node.store.api.Entry;
+import io.pika.testkit.Scale;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SlotErasureSimTest {
   private static final int TABLE = 1;
   private static final int SLOTS = 6;
-  private static final int SEEDS = Integer.getInteger("pika.seeds", 30);
+  private static final int SEEDS = Scale.count("pika.seeds", 30);
   private static final int STEPS = 60;
 
   @TempDir Path directory;

@@ -15,6 +15,7 @@ import io.pika.node.store.api.TableGoneException;
 import io.pika.node.store.engine.EngineMaintenance;
 import io.pika.node.store.engine.EngineRange;
 import io.pika.node.store.format.Layout;
+import io.pika.testkit.Scale;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -36,7 +37,7 @@ class SlotRebuildSimTest {
   private static final int COPIED = 0;
   private static final int BYSTANDER = 1;
   private static final int KEYS = 30;
-  private static final int SEEDS = Integer.getInteger("pika.seeds", 40);
+  private static final int SEEDS = Scale.count("pika.seeds", 40);
   private static final int MOST_STEPS = 400;
 
   @TempDir Path directory;
