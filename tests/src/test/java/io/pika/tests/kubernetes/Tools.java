@@ -13,7 +13,7 @@ record Tools(Path home) {
   static final Path ETC = Path.of("../etc").toAbsolutePath().normalize();
   static final String CHART = ETC.resolve("helm/pika").toString();
 
-  /** The program that {@code ./pika test} installs, or the one on the PATH. */
+  /** The program that {@code ./pika test --all} installs, or the one on the PATH. */
   static Optional<Path> find(String program) {
     String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
     String installed = (cache.isEmpty() ? System.getenv("HOME") + "/.cache" : cache)
