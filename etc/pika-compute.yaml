@@ -1,6 +1,6 @@
 # A compute node: waits in the pool, serves one serverless table, then exits with code 7.
 # A service manager has to start it again; see systemd/pika-compute@.service.
-# Start it with: pika server node --config etc/pika-compute.yaml. Other settings: pika-node.yaml and docs/settings.md.
+# Start it with: pika server node --config etc/pika-compute.yaml. Other settings: pika-node.yaml and docs/generated/settings.md.
 roles: compute
 name: compute-1
 

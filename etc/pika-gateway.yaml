@@ -1,5 +1,5 @@
 # A gateway: holds client connections, wakes serverless tables and routes commands. Several can run behind a TCP load balancer.
-# Start it with: pika server node --config etc/pika-gateway.yaml. Other settings: pika-node.yaml and docs/settings.md.
+# Start it with: pika server node --config etc/pika-gateway.yaml. Other settings: pika-node.yaml and docs/generated/settings.md.
 roles: gateway
 name: gateway-1
 

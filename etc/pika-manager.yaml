@@ -1,5 +1,5 @@
 # Manager settings with their defaults. Start it with: pika server manager --config etc/pika-manager.yaml
-# --set name=value overrides this file. docs/settings.md describes every setting.
+# --set name=value overrides this file. docs/generated/settings.md describes every setting.
 
 # Holds the metadata and admin.token. Back it up. One process per directory.
 dir: data/manager

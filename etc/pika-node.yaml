@@ -1,5 +1,5 @@
 # Node settings with their defaults. Start it with: pika server node --config etc/pika-node.yaml
-# Uncomment a line to change it. --set name=value overrides this file. docs/settings.md describes every setting.
+# Uncomment a line to change it. --set name=value overrides this file. docs/generated/settings.md describes every setting.
 # CONFIG SET from the node's own machine changes the settings marked (changeable) until the next restart.
 
 # --- Data --------------------------------------------------------------------------------------------------------

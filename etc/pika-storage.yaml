@@ -1,5 +1,5 @@
 # A storage server: applies the WAL, uploads it to the object store, and serves the reads of compute nodes. Run two or more for failover.
-# Start it with: pika server node --config etc/pika-storage.yaml. Other settings: pika-node.yaml and docs/settings.md.
+# Start it with: pika server node --config etc/pika-storage.yaml. Other settings: pika-node.yaml and docs/generated/settings.md.
 roles: storage
 name: storage-1
 

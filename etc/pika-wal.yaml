@@ -1,5 +1,5 @@
 # A WAL server: a member of the raft groups that make writes to serverless tables durable. Run at least three, on separate machines.
-# Start it with: pika server node --config etc/pika-wal.yaml. Other settings: pika-node.yaml and docs/settings.md.
+# Start it with: pika server node --config etc/pika-wal.yaml. Other settings: pika-node.yaml and docs/generated/settings.md.
 roles: wal
 name: wal-1
 

@@ -1,5 +1,5 @@
 # docs/kubernetes.md explains the installation. Besides the values below, each role takes:
-#   settings  any setting from docs/settings.md
+#   settings  any setting from docs/generated/settings.md
 #   pod       more fields of the pod spec, such as nodeSelector, tolerations or runtimeClassName
 #   mounts    Secrets to mount, as {directory: secret name}
 

@@ -33,12 +33,13 @@ class PagesTest {
         Screen.TerminalTraits.NONE);
     CommandLine root = PikaCommand.create(new Surroundings(screen, Map.of(), Path.of(""), Path.of(""),
         InputStream.nullInputStream(), OutputStream.nullOutputStream(), question -> null, "1.2"));
-    check("docs/cli.md", CliPage.markdown(root));
+    check("docs/generated/cli.md", CliPage.markdown(root));
   }
 
   @Test
   void settingsPageIsWhatTheRowsSay() throws IOException {
-    check("docs/settings.md", SettingsPage.markdown(List.of(NodeSettings.SPEC, ManagerSettings.SPEC)));
+    check("docs/generated/settings.md",
+        SettingsPage.markdown(List.of(NodeSettings.SPEC, ManagerSettings.SPEC)));
   }
 
   static void check(String page, String made) throws IOException {

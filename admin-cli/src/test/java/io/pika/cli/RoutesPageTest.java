@@ -26,7 +26,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
  * Whatever the console does can be done by REST and from the command line: its routes are compared with those that the manager documents,
- * and with what every command asks of a manager that writes it down. The result is the table at the end of docs/rest-api.md; written
+ * and with what every command asks of a manager that writes it down. The result is the table at the end of docs/generated/rest-api.md; written
  * anew as {@link PagesTest} says.
  */
 class RoutesPageTest {
@@ -90,7 +90,7 @@ class RoutesPageTest {
     assertThat(missing).as("routes that no command asks for: %s; these were tried: %s", missing, said)
         .isEmpty();
     assertThat(INSTEAD.keySet()).as("has a command by now").doesNotContainAnyElementsOf(commands.keySet());
-    PagesTest.check("docs/rest-api.md", table.toString());
+    PagesTest.check("docs/generated/rest-api.md", table.toString());
   }
 
   /** The commands by the routes that they ask for; those that ask for the most are named where nobody else does. */

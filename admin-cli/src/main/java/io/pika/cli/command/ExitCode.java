@@ -1,6 +1,6 @@
 package io.pika.cli.command;
 
-/** Exit codes, the same for every command (docs/cli.md). */
+/** Exit codes, the same for every command (docs/generated/cli.md). */
 public final class ExitCode {
   public static final int OK = 0;
   /** It was tried and went wrong, or a check of {@code doctor} failed. */

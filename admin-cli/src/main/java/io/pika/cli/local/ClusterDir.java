@@ -236,7 +236,7 @@ public record ClusterDir(Path root) {
     }
     for (Member member : members) {
       writeIfMissing(settings(member), "# Settings of " + member.name() + ", one \"name: value\" per line."
-          + " docs/settings.md lists them.\n# ./pika up overrides directories, ports and the secret."
+          + " docs/generated/settings.md lists them.\n# ./pika up overrides directories, ports and the secret."
           + " Changes apply at the next start.\n");
     }
     LocalFiles.replace(root.resolve("cluster.json"),

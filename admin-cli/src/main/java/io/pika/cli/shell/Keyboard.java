@@ -175,7 +175,7 @@ public final class Keyboard {
     if (about.isBlank()) {
       tell(
           "help GET describes a command; help H lists the commands that start with H. Tab completes, Ctrl-C cancels a"
-              + " command, and Ctrl-D or quit exits. See docs/commands.md.");
+              + " command, and Ctrl-D or quit exits. See docs/generated/commands.md.");
       return;
     }
     List<String> lines = CommandHelp.lines(about);

@@ -3,7 +3,7 @@ package io.pika.core.settings;
 import java.util.List;
 import java.util.Map;
 
-/** Writes the reference: Markdown for docs/settings.md, plain text for {@code --help}. */
+/** Writes the reference: Markdown for docs/generated/settings.md, plain text for {@code --help}. */
 public final class SettingsPage {
   private SettingsPage() {}
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every route, asked by those who must not get in. What came of it is docs/security-routes.md; after a change of routes
+ * Every route, asked by those who must not get in. What came of it is docs/generated/security-routes.md; after a change of routes
  * {@code ./pika test pika-manager -Dtest=SecurityRunTest -Dsurefire.failIfNoSpecifiedTests=false -Dpika.write-docs=true} writes it anew.
  */
 final class SecurityRunTest {
@@ -114,13 +114,13 @@ final class SecurityRunTest {
     while (!Files.exists(page.resolve("mvnw"))) {
       page = Objects.requireNonNull(page.getParent(), "the tests run inside the project");
     }
-    page = page.resolve("docs/security-routes.md");
+    page = page.resolve("docs/generated/security-routes.md");
     String text = Files.readString(page);
     String wanted = text.substring(0, text.indexOf(MARK)) + MARK + table;
     if (Boolean.getBoolean("pika.write-docs")) {
       Files.writeString(page, wanted);
     }
-    assertThat(Files.readString(page)).as("docs/security-routes.md; see the head of this test")
+    assertThat(Files.readString(page)).as("docs/generated/security-routes.md; see the head of this test")
         .isEqualTo(wanted);
   }
 }

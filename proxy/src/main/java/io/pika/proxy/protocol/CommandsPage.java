@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Writes the reference of all commands for docs/commands.md from the command table. */
+/** Writes the reference of all commands for docs/generated/commands.md from the command table. */
 public final class CommandsPage {
   private CommandsPage() {}
 

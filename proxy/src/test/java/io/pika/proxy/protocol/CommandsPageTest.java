@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * docs/commands.md says what the command table says. After a change: {@code ./pika test proxy -Dpika.write-docs=true}
+ * docs/generated/commands.md says what the command table says. After a change: {@code ./pika test proxy -Dpika.write-docs=true}
  * writes it anew; look at the difference before it is committed.
  */
 class CommandsPageTest {
@@ -16,7 +16,7 @@ class CommandsPageTest {
 
   @Test
   void pageIsWhatTheTableSays() throws Exception {
-    Path page = root().resolve("docs/commands.md");
+    Path page = root().resolve("docs/generated/commands.md");
     String text = Files.readString(page);
     int mark = text.indexOf(MARK);
     assertThat(mark).as("%s has the line %s", page.getFileName(), MARK.strip()).isPositive();
@@ -24,7 +24,8 @@ class CommandsPageTest {
     if (Boolean.getBoolean("pika.write-docs")) {
       Files.writeString(page, wanted);
     }
-    assertThat(Files.readString(page)).as("docs/commands.md; see the head of this test").isEqualTo(wanted);
+    assertThat(Files.readString(page)).as("docs/generated/commands.md; see the head of this test")
+        .isEqualTo(wanted);
   }
 
   private static Path root() {

@@ -38,7 +38,7 @@ final class DocumentedCommandsTest {
   private static final Set<String> SERVER_SWITCHES = Set.of("--new-admin-token", "--accept-log-damage",
       "--accept-restored-manager", "--discard-replicated-tables");
   /** Its examples come from the help. */
-  private static final String CLI_REFERENCE = "docs/cli.md";
+  private static final String CLI_REFERENCE = "docs/generated/cli.md";
 
   private static final Pattern SPAN = Pattern.compile("(`+)((?:(?!\\n\\n).)+?)\\1", Pattern.DOTALL);
   private static final String WORD = "(?:'[^']*'|\"[^\"]*\"|<[\\w-]+>|[^\\s'\"|&;()<>])++";

@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/commands.md promises is what a running node says of its commands and does with them. */
+/** What docs/generated/commands.md promises is what a running node says of its commands and does with them. */
 @ExtendWith(SharedCluster.class)
 class CommandsPageIT {
-  private static final Path PAGE = Path.of("../docs/commands.md");
+  private static final Path PAGE = Path.of("../docs/generated/commands.md");
   private static final Pattern ROW = Pattern
       .compile("\\| `([^`]+)` \\| (≥ )?(\\d+) \\| (\\w+) \\| (.*?) \\| (.*?) \\| (.*) \\|");
   private static final Pattern REASON = Pattern.compile(" \\*Refused: (.*)\\.\\*");

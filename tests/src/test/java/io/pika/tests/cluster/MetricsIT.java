@@ -27,13 +27,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Metrics are what running processes say: docs/metrics.md has them all, and rules and boards in etc name no others. Run with
+ * Metrics are what running processes say: docs/generated/metrics.md has them all, and rules and boards in etc name no others. Run with
  * {@code -Dpika.write-docs=true} it writes the tables of that page anew.
  */
 @ExtendWith(SharedCluster.class)
 @SharedCluster.Exclusive
 class MetricsIT {
-  private static final Path PAGE = Path.of("../docs/metrics.md");
+  private static final Path PAGE = Path.of("../docs/generated/metrics.md");
   private static final Pattern HELP = Pattern.compile("(?m)^# HELP (pika_\\w+) (.*)$");
   private static final Pattern TYPE = Pattern.compile("(?m)^# TYPE (pika_\\w+) (\\w+)$");
   private static final Pattern NAME = Pattern.compile("\\bpika_\\w+");

@@ -16,8 +16,13 @@ import org.junit.jupiter.api.Test;
 class DocsTest {
   private static final String INDEX = "docs/README.md";
   private static final Pattern LINK = Pattern.compile("\\[[^\\]]*\\]\\(([^)\\s]+)\\)");
+  /** A page as messages, alerts, comments and the chart name it: by its path from the root. */
+  private static final Pattern MENTION = Pattern.compile("(?<![\\w/])docs/[\\w/-]+\\.md(#[\\w-]+)?");
+  private static final Pattern WORD = Pattern.compile("\\S+");
+  private static final long WORD_BUDGET = 75_000;
 
-  private static final List<Source> DOCUMENTS = Sources.all().stream()
+  private static final List<Source> FILES = Sources.all();
+  private static final List<Source> DOCUMENTS = FILES.stream()
       .filter(file -> file.name().endsWith(".md")).toList();
 
   @Test
@@ -37,6 +42,25 @@ class DocsTest {
   }
 
   @Test
+  void everyPageThatCodeOrConfigurationNamesExists() {
+    Source readme = document("README.md");
+    List<String> broken = new ArrayList<>();
+    List<String> mentioning = new ArrayList<>();
+    for (Source file : FILES) {
+      Matcher mention = MENTION.matcher(String.join("\n", file.lines()));
+      while (mention.find()) {
+        mentioning.add(file.name());
+        if (!leadsSomewhere(readme, mention.group())) {
+          broken.add(file.name() + ": " + mention.group());
+        }
+      }
+    }
+    assertThat(mentioning).anyMatch(name -> name.contains("/src/main/"))
+        .anyMatch(name -> name.startsWith("etc/helm/"));
+    assertThat(broken).isEmpty();
+  }
+
+  @Test
   void everyInternalsPageIsListed() throws Exception {
     String architecture = Files.readString(Sources.root().resolve("ARCHITECTURE.md"));
     assertThat(DOCUMENTS.stream().map(Source::name).filter(name -> name.startsWith("docs/internals/")))
@@ -45,8 +69,7 @@ class DocsTest {
 
   @Test
   void theIndexListsEveryPage() {
-    Source index = DOCUMENTS.stream().filter(document -> document.name().equals(INDEX)).findFirst()
-        .orElseThrow();
+    Source index = document(INDEX);
     List<Path> listed = proseOf(index).stream().flatMap(line -> LINK.matcher(line).results())
         .map(link -> link.group(1).replaceFirst("#.*", ""))
         .map(file -> index.path().resolveSibling(file).normalize()).toList();
@@ -55,6 +78,25 @@ class DocsTest {
     assertThat(pages).isNotEmpty();
     assertThat(pages.stream().filter(page -> !listed.contains(page.path())).map(Source::name))
         .as("pages that %s does not link to", INDEX).isEmpty();
+  }
+
+  /** Counts as {@code wc -w} does. To make room, remove repetition or generate a table from the code. */
+  @Test
+  void theHandWrittenManualKeepsItsWordBudget() {
+    long words = DOCUMENTS.stream().filter(document -> isHandWrittenManual(document.name()))
+        .flatMap(document -> document.lines().stream())
+        .mapToLong(line -> WORD.matcher(line).results().count()).sum();
+    assertThat(words).as("words in README.md, ARCHITECTURE.md and docs/, without docs/generated")
+        .isBetween(1L, WORD_BUDGET);
+  }
+
+  private static boolean isHandWrittenManual(String name) {
+    return name.equals("README.md") || name.equals("ARCHITECTURE.md")
+        || (name.startsWith("docs/") && !name.startsWith("docs/generated/"));
+  }
+
+  private static Source document(String name) {
+    return DOCUMENTS.stream().filter(document -> document.name().equals(name)).findFirst().orElseThrow();
   }
 
   private static boolean leadsSomewhere(Source document, String target) {

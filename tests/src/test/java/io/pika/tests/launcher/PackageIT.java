@@ -121,8 +121,8 @@ class PackageIT {
     }
 
     page.runUntil("./pika down");
-    // The serverless quick start shares this cluster. Both pages end with the same commands.
-    new Walkthrough("docs/quickstart.md", pika, base).runUntil("./pika status");
+    // The tenants guide shares this cluster. QuickStartPageIT runs the quick start, which needs a standalone server.
+    new Walkthrough("docs/tenants.md", pika, base).runUntil("./pika status");
 
     assertThat(page.runThrough("./pika down").err()).contains("data stays");
     assertThat(pika.run("status").exitCode()).as("no manager").isEqualTo(3);

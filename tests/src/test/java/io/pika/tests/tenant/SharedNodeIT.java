@@ -120,7 +120,8 @@ class SharedNodeIT {
 
   @Test
   void noRouteRevealsAnotherTenantOrExceedsTheCallersRole() throws IOException {
-    List<MatchResult> routes = ROUTE.matcher(Files.readString(Path.of("../docs/security-routes.md")))
+    List<MatchResult> routes = ROUTE
+        .matcher(Files.readString(Path.of("../docs/generated/security-routes.md")))
         .results()
         .toList();
     assertThat(routes).hasSizeGreaterThan(100);

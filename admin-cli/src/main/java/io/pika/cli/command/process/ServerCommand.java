@@ -28,7 +28,7 @@ import picocli.CommandLine.Unmatched;
 @Command(name = "server", mixinStandardHelpOptions = true, description = {
     "Run a node, a manager or a standalone server in the foreground, for systemd or a container.",
     "A node's JVM sizes are derived from its memory setting. Signals go directly to the server, and the exit code is the server's (docs/deployment.md).",
-    "Other options, such as --new-admin-token, are passed to the server. docs/settings.md lists the settings."}, footer = {
+    "Other options, such as --new-admin-token, are passed to the server. docs/generated/settings.md lists the settings."}, footer = {
         "", "Examples:",
         "  ./pika server standalone --set dir=/var/lib/pika",
         "  ./pika server manager --config etc/pika-manager.yaml",
