@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -40,6 +41,14 @@ class PagesTest {
   void settingsPageIsWhatTheRowsSay() throws IOException {
     check("docs/generated/settings.md",
         SettingsPage.markdown(List.of(NodeSettings.SPEC, ManagerSettings.SPEC)));
+  }
+
+  /** A row without {@code since} counts as one of the first release, which had 81. */
+  @Test
+  void newSettingsNameTheirRelease() {
+    assertThat(Stream.of(NodeSettings.SPEC, ManagerSettings.SPEC).flatMap(spec -> spec.rows().stream())
+        .filter(row -> row.sinceVersion().equals("0.1")).count())
+        .as("settings of 0.1; give a new one .since(RELEASE)").isLessThanOrEqualTo(81);
   }
 
   static void check(String page, String made) throws IOException {

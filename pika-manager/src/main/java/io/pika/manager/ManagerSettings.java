@@ -55,13 +55,15 @@ public final class ManagerSettings {
   public static final Setting<EtcdCompactor.Mode> ETCD_COMPACTION = Setting.choice("etcd-compaction",
       EtcdCompactor.Mode.AUTO,
       "Whether managers compact etcd's history every 5 minutes. This affects all users of that etcd, so auto does it only"
-          + " if etcd has no keys outside etcd-prefix.");
+          + " if etcd has no keys outside etcd-prefix.")
+      .since("0.3");
   public static final Setting<String> CLUSTER_SECRET_FILE = Setting.string("cluster-secret-file", "",
       "File with the secret shared by all processes of the cluster, at least 16 characters long. Optional on"
           + " loopback.");
   public static final Setting<String> MASTER_KEY_FILE = Setting.string("master-key-file", "",
       "File with master keys, one per line, each 32 bytes in base64. The first wraps the tenants' keys. With it, WAL records"
-          + " and objects are encrypted, and they cannot be read or recovered without it.");
+          + " and objects are encrypted, and they cannot be read or recovered without it.")
+      .since("0.2");
   public static final Setting<Path> TLS_CERT_FILE = Setting.path("tls-cert-file", "",
       "PEM certificate chain, server certificate first. With it, port and rpc-port accept only TLS and nodes need"
           + " manager-ca-file. Reloaded when it changes.");
@@ -87,7 +89,8 @@ public final class ManagerSettings {
   public static final Setting<Duration> HEARTBEAT = Setting.duration("heartbeat-interval", "500ms",
       "Interval between a node's heartbeats.").between("100ms", "30s");
   public static final Setting<Duration> BALANCE_INTERVAL = Setting.duration("balance-interval", "10s",
-      "Interval between measurements for automatic splits, merges and moves.").between("100ms", "1h");
+      "Interval between measurements for automatic splits, merges and moves.").between("100ms", "1h")
+      .since("0.2");
   public static final Setting<Duration> FAILOVER_AFTER = Setting.duration("failover-after", "2s",
       "Time without heartbeats before a node's replicated slots fail over, provided that all other nodes stop"
           + " extending its lease. At least twice heartbeat-interval. Set it to node-lease or more to always wait for the"
@@ -106,46 +109,48 @@ public final class ManagerSettings {
 
   public static final Setting<Integer> POOL_SIZE = Setting.integer("pool-size", 2,
       "Idle compute nodes that the provisioner keeps running. With 0, every wake waits for a process to start.")
-      .between("0", "1000");
+      .between("0", "1000").since("0.2");
   public static final Setting<Integer> MAX_POOL_SIZE = Setting.integer("max-pool-size", 0,
       "If above pool-size, the number of idle compute nodes follows recent demand between the two.")
-      .between("0", "1000");
+      .between("0", "1000").since("0.2");
   public static final Setting<Integer> MAX_COMPUTE_NODES = Setting.integer("max-compute-nodes", 16,
       "Maximum number of compute nodes that the provisioner runs, idle, shared and dedicated together.")
-      .between("1", "1000");
+      .between("1", "1000").since("0.2");
   public static final Setting<Duration> AUTOSCALE_WINDOW = Setting.duration("autoscale-window", "5m",
       "Period over which the autoscaler takes the average and the peak of the load. Nothing shrinks sooner after it has grown.")
-      .between("2s", "1h");
+      .between("2s", "1h").since("0.2");
   public static final Setting<ComputeClass> DEFAULT_COMPUTE = Setting.choice("default-compute",
       ComputeClass.AUTO,
-      "Compute class of new tenants. Read only when the cluster is created; change it later with tenant set default --compute.");
+      "Compute class of new tenants. Read only when the cluster is created; change it later with tenant set default --compute.")
+      .since("0.3");
   public static final Setting<Integer> SHARED_NODE_TENANTS = Setting.integer("shared-node-tenants", 1000,
       "Maximum number of awake tenants on one shared compute node. Each table of the default tenant counts as one.")
-      .between("1", "100000");
+      .between("1", "100000").since("0.3");
   public static final Setting<Integer> PROMOTE_UNITS = Setting.integer("promote-units", 1,
       "CPU use, in capacity units, at which a tenant of the class auto is busy. It is quiet below a quarter of that.")
-      .between("1", "256");
+      .between("1", "256").since("0.3");
   public static final Setting<Duration> PROMOTE_AFTER = Setting.duration("promote-after", "30s",
       "How long a tenant must be busy to get a dedicated node, and a shared node to be relieved.")
-      .between("1s", "1h");
+      .between("1s", "1h").since("0.3");
   public static final Setting<Duration> DEMOTE_AFTER = Setting.duration("demote-after", "10m",
       "How long a promoted tenant must be quiet to return to a shared node, and a surplus shared node waits to be drained.")
-      .between("1s", "24h");
+      .between("1s", "24h").since("0.3");
   public static final Setting<Integer> WAL_GROUPS = Setting.integer("wal-groups", 2,
       "Raft groups of the WAL service for three servers. More servers get more in proportion. New groups take new tables, and none is ever removed.")
-      .between("1", "64");
+      .between("1", "64").since("0.2");
   public static final Setting<Boolean> WAL_ALLOW_SAME_MACHINE = Setting.bool("wal-allow-same-machine", false,
-      "Raise no alert when members of a WAL group share a machine. For trials.");
+      "Raise no alert when members of a WAL group share a machine. For trials.").since("0.3");
   public static final Setting<WalMode> WAL_MODE = Setting.choice("wal-mode", WalMode.RAFT,
       "Members of a new WAL group. raft: three servers. block: one server, whose directory must be on a replicated volume."
-          + " With raft, a group of one grows to three.");
+          + " With raft, a group of one grows to three.")
+      .since("0.2");
   public static final Setting<Duration> STANDBY_INTERVAL = Setting.duration("standby-interval", "1m",
       "How often a primary region writes a checkpoint, and its standby catches up with it.")
-      .between("1s", "10m");
+      .between("1s", "10m").since("0.3");
   public static final Setting<Duration> COMPUTE_TIMEOUT = Setting.duration("compute-timeout", "1500ms",
       "Time without heartbeats before an active serverless table fails over to an idle compute node. The effective"
           + " value is at least three times heartbeat-interval.")
-      .between("300ms", "5m");
+      .between("300ms", "5m").since("0.2");
 
   public static final Setting<LogFormat> LOG_FORMAT = Setting.choice("log-format", LogFormat.TEXT,
       "Log as plain text, or as one JSON object per line.");

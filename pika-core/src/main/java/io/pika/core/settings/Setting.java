@@ -122,6 +122,7 @@ public final class Setting<T> {
     return with(new Traits(traits.changeable, true, traits.since));
   }
 
+  /** The release that added it, such as {@code "0.4"}. Every setting after the first release needs this. */
   public Setting<T> since(String version) {
     return with(new Traits(traits.changeable, traits.secret, version));
   }

@@ -14,31 +14,34 @@ public final class KubernetesSettings {
   public static final Setting<String> URL = Setting.string("kubernetes-url", "",
       "URL of the Kubernetes API server; required for the kubernetes provisioner. No kubeconfig or environment variable is read.")
       .check(url -> url.matches("(https://[-\\w.:\\[\\]]+(/[-\\w./]*)?)?"),
-          "empty or like https://host:port");
+          "empty or like https://host:port")
+      .since("0.2");
   public static final Setting<Path> TOKEN_FILE = Setting.path("kubernetes-token-file", "",
-      "File with the service account token for the API server. It is read for every request.");
+      "File with the service account token for the API server. It is read for every request.").since("0.2");
   public static final Setting<Path> CA_FILE = Setting.path("kubernetes-ca-file", "",
-      "PEM CA certificates for verifying the API server.");
+      "PEM CA certificates for verifying the API server.").since("0.2");
   public static final Setting<String> NAMESPACE = Setting.string("kubernetes-namespace", "default",
       "Namespace of the cluster's pods and of its Tenant and Table resources.")
-      .check(name -> name.matches(LABEL), "a DNS label");
+      .check(name -> name.matches(LABEL), "a DNS label").since("0.2");
   public static final Setting<String> RELEASE = Setting.string("kubernetes-release", "pika",
       "Name of the Helm release. The manager uses the PodTemplate NAME-compute and the Deployment NAME-gateway.")
-      .check(name -> name.matches(LABEL) && name.length() <= 36, "a DNS label of at most 36 characters");
+      .check(name -> name.matches(LABEL) && name.length() <= 36, "a DNS label of at most 36 characters")
+      .since("0.2");
   public static final Setting<Integer> MIN_GATEWAYS = Setting.integer("min-gateways", 2,
-      "Minimum number of gateway pods.").between("1", "1000");
+      "Minimum number of gateway pods.").between("1", "1000").since("0.2");
   public static final Setting<Integer> MAX_GATEWAYS = Setting.integer("max-gateways", 8,
       "Maximum number of gateway pods. 0 leaves their number to you or to another autoscaler.")
-      .between("0", "1000");
+      .between("0", "1000").since("0.2");
   public static final Setting<Integer> GATEWAY_CONNECTIONS = Setting
       .integer("gateway-target-connections", 5000,
           "Average client connections per gateway pod above which pods are added.")
-      .between("1", "1000000");
+      .between("1", "1000000").since("0.2");
   public static final Setting<Integer> GATEWAY_COMMANDS = Setting.integer("gateway-target-commands", 50_000,
-      "Average commands per second per gateway pod above which pods are added.").between("1", "100000000");
+      "Average commands per second per gateway pod above which pods are added.").between("1", "100000000")
+      .since("0.2");
   public static final Setting<Duration> SCALE_DOWN_DELAY = Setting.duration("gateway-scale-down-delay", "10m",
       "How long the load must stay low before one gateway pod is removed. Its clients have to reconnect.")
-      .between("1s", "365d");
+      .between("1s", "365d").since("0.2");
 
   private KubernetesSettings() {}
 

@@ -11,12 +11,15 @@ import java.util.function.Supplier;
 public final class ProvisionerSettings {
   public static final Setting<Kind> PROVISIONER = Setting.choice("provisioner", Kind.NONE,
       "Who starts compute nodes. None: you or a service manager. Local: the leading manager, as processes on its own machine."
-          + " Kubernetes: the leading manager, as pods.");
+          + " Kubernetes: the leading manager, as pods.")
+      .since("0.2");
   public static final Setting<Path> DIR = Setting.path("provisioner-dir", "data/pool",
-      "Where the local provisioner keeps each process's data (compute-N/), log (logs/) and pid file (run/). One for each manager.");
+      "Where the local provisioner keeps each process's data (compute-N/), log (logs/) and pid file (run/). One for each manager.")
+      .since("0.2");
   public static final Setting<Path> COMMAND_FILE = Setting.path("provisioner-command-file", "",
       "File with the command that starts a node, one argument per line; required for the local provisioner. It is read for every start,"
-          + " and --set arguments for name, roles, dir, ports and the ticket are appended.");
+          + " and --set arguments for name, roles, dir, ports and the ticket are appended.")
+      .since("0.2");
 
   /** The available provisioners. */
   public enum Kind {

@@ -14,20 +14,24 @@ public final class OidcSettings {
       "Issuer URL of an OpenID Connect provider. Enables single sign-on for the console.")
       .check(url -> url.matches(
           "((https://[A-Za-z0-9.-]+|http://(127\\.0\\.0\\.1|localhost))(:\\d{1,5})?(/[A-Za-z0-9._~/-]*)?)?"),
-          "an https URL, or an http URL on this machine");
+          "an https URL, or an http URL on this machine")
+      .since("0.3");
   public static final Setting<String> CLIENT_ID = Setting.string("oidc-client-id", "",
-      "Client id that the provider has given to the console.");
+      "Client id that the provider has given to the console.").since("0.3");
   public static final Setting<Path> CLIENT_SECRET_FILE = Setting.path("oidc-client-secret-file", "",
-      "File with that client's secret. Empty: a public client.");
+      "File with that client's secret. Empty: a public client.").since("0.3");
   public static final Setting<String> CONSOLE_URL = Setting.string("oidc-console-url", "",
       "URL at which browsers open the console; defaults to advertise-url. The provider redirects to /api/v1/session/oidc/callback there.")
-      .check(url -> url.matches("(https?://[A-Za-z0-9._:\\[\\]-]+/?)?"), "empty or like https://host:port");
+      .check(url -> url.matches("(https?://[A-Za-z0-9._:\\[\\]-]+/?)?"), "empty or like https://host:port")
+      .since("0.3");
   public static final Setting<String> SCOPES = Setting.string("oidc-scopes", "openid profile email",
-      "Scopes to request, separated by spaces. Some providers need groups here.");
+      "Scopes to request, separated by spaces. Some providers need groups here.").since("0.3");
   public static final Setting<String> ROLES_CLAIM = Setting.string("oidc-roles-claim", "groups",
-      "Claim of the ID token that oidc-role-map is matched against. A dot selects a member, as in realm_access.roles.");
+      "Claim of the ID token that oidc-role-map is matched against. A dot selects a member, as in realm_access.roles.")
+      .since("0.3");
   public static final Setting<String> ROLE_MAP = Setting.string("oidc-role-map", "",
-      "Rules VALUE=ROLE or VALUE=TENANT/ROLE, separated by commas. The first that matches applies; without a match, the sign-on is refused.");
+      "Rules VALUE=ROLE or VALUE=TENANT/ROLE, separated by commas. The first that matches applies; without a match, the sign-on is refused.")
+      .since("0.3");
 
   private OidcSettings() {}
 

@@ -19,11 +19,13 @@ public final class NodeSettings {
   public static final Setting<String> NAME = Setting.string("name", "",
       "Name of this process in the CLI and the console, such as gateway-1.")
       .check(name -> name.matches("[A-Za-z0-9._-]{0,63}"),
-          "at most 63 letters, digits, dots, hyphens and underscores");
+          "at most 63 letters, digits, dots, hyphens and underscores")
+      .since("0.2");
   public static final Setting<String> ROLES = Setting.string("roles", "data",
       "Roles of this process. Roles other than data need feature level 2.")
       .check(RoleList::isValid,
-          "one or more of data, gateway, wal and storage, separated by commas; or compute alone");
+          "one or more of data, gateway, wal and storage, separated by commas; or compute alone")
+      .since("0.2");
   public static final Setting<String> BIND = Setting.string("bind", "127.0.0.1",
       "Listen addresses for clients, separated by spaces. A non-loopback address needs require-password.");
   public static final Setting<Integer> PORT = Setting.port("port", 9221, "Port that clients connect to.");
@@ -33,21 +35,23 @@ public final class NodeSettings {
       "Listen addresses for tls-port, separated by spaces; defaults to bind. A non-loopback address needs"
           + " require-password.");
   public static final Setting<Integer> HTTP_PORT = Setting.integer("http-port", 0,
-      "Port of the HTTP API, on bind; 0 disables it.").between("0", "65535");
+      "Port of the HTTP API, on bind; 0 disables it.").between("0", "65535").since("0.3");
   public static final Setting<Integer> HTTPS_PORT = Setting.integer("https-port", 0,
       "Port of the HTTP API over TLS, on tls-bind and with tls-cert-file; 0 disables it.")
-      .between("0", "65535");
+      .between("0", "65535").since("0.3");
   public static final Setting<String> TENANT_DOMAIN = Setting.string("tenant-domain", "",
       "Domain of tenant endpoints: with example.com, the TLS server name acme.example.com selects tenant acme.")
       .check(domain -> domain.matches("([A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)*)?"),
-          "a DNS name without a wildcard");
+          "a DNS name without a wildcard")
+      .since("0.2");
   public static final Setting<String> PROXY_PROTOCOL_FROM = Setting.string("proxy-protocol-from", "",
       "Networks of load balancers, separated by spaces or commas. Their connections must begin with a PROXY protocol header, which names the client.")
-      .check(NodeSettings::areNetworks, "addresses or networks such as 10.0.0.0/24");
+      .check(NodeSettings::areNetworks, "addresses or networks such as 10.0.0.0/24").since("0.3");
   public static final Setting<Path> REGION_SECRET_FILE = Setting.path("region-secret-file", "",
-      "File with the secret that the gateways of all regions share. Without it, the node neither opens nor accepts relays.");
+      "File with the secret that the gateways of all regions share. Without it, the node neither opens nor accepts relays.")
+      .since("0.2");
   public static final Setting<Path> REGION_CA_FILE = Setting.path("region-ca-file", "",
-      "PEM file of the CA certificates for relays over TLS. Empty: Java's trust store.");
+      "PEM file of the CA certificates for relays over TLS. Empty: Java's trust store.").since("0.2");
   public static final Setting<Path> TLS_CERT_FILE = Setting.path("tls-cert-file", "",
       "PEM certificate chain for tls-port, server certificate first. Reloaded when it changes.");
   public static final Setting<Path> TLS_KEY_FILE = Setting.path("tls-key-file", "",
@@ -57,9 +61,9 @@ public final class NodeSettings {
   public static final Setting<Integer> PEER_PORT = Setting.port("peer-port", 19221,
       "Port that other nodes connect to.");
   public static final Setting<Integer> SERVICE_PORT = Setting.port("service-port", 29221,
-      "Roles wal and storage: port of their gRPC services, on peer-bind.");
+      "Roles wal and storage: port of their gRPC services, on peer-bind.").since("0.2");
   public static final Setting<Integer> RAFT_PORT = Setting.port("raft-port", 28221,
-      "Role wal: port for raft traffic between WAL servers, on peer-bind.");
+      "Role wal: port for raft traffic between WAL servers, on peer-bind.").since("0.2");
   public static final Setting<String> ADMIN_BIND = Setting.string("admin-bind", "127.0.0.1",
       "Listen address for /metrics, /health and /ready. A non-loopback address needs admin-token-file.");
   public static final Setting<Integer> ADMIN_PORT = Setting.port("admin-port", 8221,
@@ -68,23 +72,24 @@ public final class NodeSettings {
       "Host at which clients and other nodes reach this node; defaults to the first address of bind.");
   public static final Setting<String> ANNOUNCE_HOST = Setting.string("announce-host", "",
       "Host that CLUSTER SLOTS, SHARDS and NODES give to clients, such as that of a load balancer; defaults to advertise-host.")
-      .check(host -> host.matches("[A-Za-z0-9._:-]{0,253}"), "a host name or an address");
+      .check(host -> host.matches("[A-Za-z0-9._:-]{0,253}"), "a host name or an address").since("0.3");
   public static final Setting<Integer> ANNOUNCE_PORT = Setting.integer("announce-port", 0,
-      "Port that they give to the clients of port; 0 gives port.").between("0", "65535");
+      "Port that they give to the clients of port; 0 gives port.").between("0", "65535").since("0.3");
   public static final Setting<Integer> ANNOUNCE_TLS_PORT = Setting.integer("announce-tls-port", 0,
-      "Port that they give to the clients of tls-port; 0 gives tls-port.").between("0", "65535");
+      "Port that they give to the clients of tls-port; 0 gives tls-port.").between("0", "65535").since("0.3");
   public static final Setting<String> ANNOUNCE_HTTP_URL = Setting.string("announce-http-url", "",
       "URL of the HTTP API that connection details show, such as that of a reverse proxy; defaults to announce-host and its port.")
       .check(url -> url.matches("(https?://[A-Za-z0-9._:\\[\\]/-]{1,253})?"),
-          "a URL such as https://redis.example.com");
+          "a URL such as https://redis.example.com")
+      .since("0.3");
   public static final Setting<String> ZONE = Setting.string("zone", "",
       "Failure domain, such as a rack or a data centre; replicas are spread over zones.");
   public static final Setting<String> HOST_LABEL = Setting.string("host-label", "",
       "Machine that this process runs on; defaults to its address. A table's compute nodes are spread over machines.")
-      .check(NodeProfile::isLabel, NodeProfile.LABEL_RULE);
+      .check(NodeProfile::isLabel, NodeProfile.LABEL_RULE).since("0.2");
   public static final Setting<String> REVISION = Setting.string("revision", "",
       "Software revision of a compute node. Rollout rules choose a revision for each table.")
-      .check(NodeProfile::isLabel, NodeProfile.LABEL_RULE);
+      .check(NodeProfile::isLabel, NodeProfile.LABEL_RULE).since("0.2");
 
   public static final Setting<List<HostPort>> MANAGER = Setting.addresses("manager", "127.0.0.1:9301",
       "RPC addresses (rpc-port) of all managers.");
@@ -93,7 +98,8 @@ public final class NodeSettings {
   public static final Setting<Path> CLUSTER_SECRET_FILE = Setting.path("cluster-secret-file", "",
       "File with the secret shared by all processes of the cluster, at least 16 characters long. Compute nodes must not have it.");
   public static final Setting<Path> COMPUTE_TICKET_FILE = Setting.path("compute-ticket-file", "",
-      "File with the single-use ticket that a compute node registers with. Write a new one with pika compute-ticket before each start.");
+      "File with the single-use ticket that a compute node registers with. Write a new one with pika compute-ticket before each start.")
+      .since("0.2");
   public static final Setting<Path> CLUSTER_CERT_FILE = Setting.path("cluster-cert-file", "",
       "PEM certificate for mutual TLS with other nodes and managers. Set it on all processes of the cluster or on"
           + " none. Reloaded when it changes.");
@@ -110,7 +116,7 @@ public final class NodeSettings {
       "Maximum number of client connections.").between("1", "1000000").changeable();
   public static final Setting<Integer> CONNECTION_RATE_LIMIT = Setting.integer("connection-rate-limit", 0,
       "New client connections per second from one address; 0 disables the limit.").between("0", "1000000")
-      .changeable();
+      .changeable().since("0.2");
   public static final Setting<Integer> TIMEOUT = Setting.integer("timeout", 0,
       "Seconds after which an idle client is disconnected; 0 disables the timeout.").between("0", "2147483")
       .changeable();
@@ -162,7 +168,7 @@ public final class NodeSettings {
 
   public static final Setting<Duration> BROADCAST_TIMEOUT = Setting.duration("broadcast-timeout", "500ms",
       "How long a command that goes to all nodes, such as PUBLISH, waits for each. The reply leaves out slower nodes.")
-      .between("100ms", "5m");
+      .between("100ms", "5m").since("0.2");
 
   public static final Setting<FsyncMode> FSYNC = Setting.choice("fsync", FsyncMode.EVERYSEC,
       "When the node log is synced to disk: before a write is acknowledged (always), once a second (everysec), or"
@@ -189,71 +195,74 @@ public final class NodeSettings {
   public static final Setting<Duration> BACKGROUND_LATENCY = Setting.duration("background-latency", "1ms",
       "How long the event loops may wait to run before full syncs, compactions, backups and other background work slow"
           + " down. 0ms prefers speed: background work never yields to clients.")
-      .between("0ms", "1m").changeable();
+      .between("0ms", "1m").changeable().since("0.3");
 
   public static final Setting<Integer> BACKGROUND_MIN_CPU = Setting.integer("background-min-cpu", 5,
       "Percent of one core that each kind of background work keeps under any load.")
-      .between("1", "100").changeable();
+      .between("1", "100").changeable().since("0.3");
 
   public static final Setting<Long> REPL_COMPARE_RATE = Setting.bytes("repl-compare-rate", "8mb",
       "Maximum bytes per second that this node reads to verify replicas; 0 is unlimited.")
       .between("0", "1024gb").changeable();
 
   public static final Setting<String> OBJECT_STORE = Setting.string("object-store", "",
-      "Role storage, and data for backups: a directory or s3://bucket/prefix, the same for all these nodes. S3 credentials come from the standard AWS chain.");
+      "Role storage, and data for backups: a directory or s3://bucket/prefix, the same for all these nodes. S3 credentials come from the standard AWS chain.")
+      .since("0.2");
   public static final Setting<String> S3_ENDPOINT = Setting.string("s3-endpoint", "",
-      "URL of an S3-compatible server, such as MinIO; empty: Amazon S3.");
+      "URL of an S3-compatible server, such as MinIO; empty: Amazon S3.").since("0.2");
   public static final Setting<String> S3_REGION = Setting.string("s3-region", "",
-      "Region of the bucket; empty: AWS_REGION or the AWS profile, else us-east-1.");
+      "Region of the bucket; empty: AWS_REGION or the AWS profile, else us-east-1.").since("0.2");
   public static final Setting<Path> S3_CA_FILE = Setting.path("s3-ca-file", "",
-      "PEM CA certificates for verifying the S3 server. Empty: Java's trust store.");
+      "PEM CA certificates for verifying the S3 server. Empty: Java's trust store.").since("0.3");
   public static final Setting<Duration> UPLOAD_INTERVAL = Setting.duration("upload-interval", "10s",
       "Role storage: how long committed records may wait before they are uploaded. With over 20 tables of shared compute nodes,"
           + " those wait longer in proportion, up to 90 s.")
-      .between("100ms", "1h");
+      .between("100ms", "1h").since("0.2");
   public static final Setting<Duration> SMALL_UPLOAD_INTERVAL = Setting.duration("small-upload-interval",
       "5m",
       "Role storage: how long less than 1 MB of an awake table may wait instead, if its WAL group has three members. Needs feature level 3."
           + " If only upload-interval is set, that applies to all sizes.")
-      .between("100ms", "1h");
+      .between("100ms", "1h").since("0.3");
   public static final Setting<Integer> HISTORY_RATIO = Setting.integer("history-ratio", 10,
       "Role storage: a table's oldest history expires early above this multiple of the table's size. 0: no limit.")
-      .between("0", "1000000");
+      .between("0", "1000000").since("0.3");
   public static final Setting<Long> HISTORY_ALLOWANCE = Setting.bytes("history-allowance", "1gb",
       "Role storage: history that a table may keep whatever its size. A small storage quota lowers it.")
-      .between("1mb", "1048576gb");
+      .between("1mb", "1048576gb").since("0.3");
   public static final Setting<Long> STORAGE_CACHE = Setting.bytes("storage-cache", "2gb",
       "Role storage: local disk space for cached blocks, the index of recent writes, and temporary files.")
-      .between("1mb", "1024gb");
+      .between("1mb", "1024gb").since("0.2");
   public static final Setting<Long> COMPUTE_CACHE = Setting.bytes("compute-cache", "1gb",
       "Role compute: memory for the read caches, at most what the memory setting leaves for them.")
-      .between("64kb", "1024gb");
+      .between("64kb", "1024gb").since("0.2");
   public static final Setting<Duration> COMPUTE_REHEARSAL = Setting.duration("compute-rehearsal", "10s",
       "Role compute: how long a process in the pool runs a sample workload, so that its first table finds compiled code. It"
           + " pauses while the machine is busy, and ends when a table is assigned. 0s disables it.")
-      .between("0s", "10m");
+      .between("0s", "10m").since("0.3");
   public static final Setting<Integer> UNIT_MILLICORES = Setting.integer("unit-millicores", 250,
-      "Role compute: CPU time of one capacity unit, in thousandths of a core.").between("1", "64000");
+      "Role compute: CPU time of one capacity unit, in thousandths of a core.").between("1", "64000")
+      .since("0.2");
   public static final Setting<Long> UNIT_CACHE = Setting.bytes("unit-cache", "64mb",
-      "Role compute: page cache of one capacity unit.").between("64kb", "64gb");
+      "Role compute: page cache of one capacity unit.").between("64kb", "64gb").since("0.2");
   public static final Setting<Integer> HOST_UNITS = Setting.integer("host-units", 0,
       "Role compute: capacity units of the whole machine. Beyond them, tables move to other hosts. 0: those of the CPUs that"
           + " this process can use.")
-      .between("0", "1000000");
+      .between("0", "1000000").since("0.2");
   public static final Setting<Long> WAL_TABLE_LIMIT = Setting.bytes("wal-table-limit", "256mb",
       "Role wal: how much of a table's log may wait for upload. Beyond it, writes to the table get WALFULL.")
-      .between("64kb", "64gb");
+      .between("64kb", "64gb").since("0.2");
   public static final Setting<Duration> WAKE_TIMEOUT = Setting.duration("wake-timeout", "30s",
       "How long a command waits for its serverless table to wake before the client gets an error.")
-      .between("100ms", "1h");
+      .between("100ms", "1h").since("0.2");
   public static final Setting<Boolean> METERING = Setting.bool("metering", true,
-      "Count the request units and egress of this node's clients, and apply rate limits and storage quotas to them.");
+      "Count the request units and egress of this node's clients, and apply rate limits and storage quotas to them.")
+      .since("0.2");
   public static final Setting<Duration> THROTTLE_MAX_DELAY = Setting.duration("throttle-max-delay", "1s",
       "How long a rate limit delays a request or pipeline before it replies THROTTLED.")
-      .between("10ms", "1m");
+      .between("10ms", "1m").since("0.2");
   public static final Setting<Duration> SHUTDOWN_TIMEOUT = Setting.duration("shutdown-timeout", "20s",
       "How long a node waits after SIGTERM for other nodes to take over its work. Slots that it still leads then fail over.")
-      .between("100ms", "1h");
+      .between("100ms", "1h").since("0.2");
   public static final Setting<Long> MEMORY = NodeMemory.SETTING;
 
   public static final Setting<String> NOTIFY_KEYSPACE_EVENTS = Setting.string("notify-keyspace-events", "",
