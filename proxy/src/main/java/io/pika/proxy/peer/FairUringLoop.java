@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * An event loop on io_uring whose tasks do not wait until its sockets are quiet. Netty 4.2 (18 at least) goes round all sockets up to 64
  * times before it runs one; but by tasks come the replies of the log, the disk and other nodes. Here they run between two events too.
- * See docs/internals/engine.md.
+ * See docs/internals/server.md.
  */
 final class FairUringLoop extends SleepingLoop {
   private static final Logger LOG = LoggerFactory.getLogger(FairUringLoop.class);

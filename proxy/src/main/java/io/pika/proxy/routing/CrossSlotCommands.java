@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>From feature level 2, {@link Router} runs SMOVE as a transaction instead.
  *
- * <p>See docs/internals/engine.md.
+ * <p>See docs/internals/server.md.
  */
 public final class CrossSlotCommands {
   private static final Logger LOG = LoggerFactory.getLogger(CrossSlotCommands.class);

@@ -10,7 +10,7 @@ import java.util.Arrays;
  *
  * <pre>| hash u32 | member |</pre>
  *
- * <p>See docs/internals/formats.md.
+ * <p>See docs/internals/engine.md.
  */
 public final class MemberHash {
   public static final int BYTES = 4;

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The file grows by steps of zeros, over which the frames are written. The file system then finds pages and notes a new length once
  * for a step, and not for each append and each sync. Zeros never reach beyond where the segment is full, so only the last one of a log ends
- * in some. See docs/internals/slot-store.md.
+ * in some. See docs/internals/log.md.
  */
 final class Segment {
   private static final Logger LOG = LoggerFactory.getLogger(Segment.class);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While a list is regular, neighbours are one step apart, and the place of an index is computed. What is put
  * between two others takes the middle between them and makes the list irregular, as gaps do that are left in it; then
- * {@link PositionCounts} find the place. The reasons are in docs/internals/formats.md.
+ * {@link PositionCounts} find the place. The reasons are in docs/internals/engine.md.
  */
 public final class OpenList {
   private static final int OWN_BYTES = 17;

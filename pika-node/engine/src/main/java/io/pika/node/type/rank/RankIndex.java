@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The children of level 1 are names. A block's first name need not be there: it is the shortest that parts the block from
  * what lies before, and empty in the first block of each level. The first child of a block has the block's first name.
  *
- * <p>See docs/internals/formats.md.
+ * <p>See docs/internals/engine.md.
  */
 public final class RankIndex {
   private static final int ROOT_BYTES = 5;
@@ -49,7 +49,7 @@ public final class RankIndex {
    * @param blocks of a block of a higher level, at most
    */
   public record Shape(int unindexed, int names, int blocks) {
-    /** Measured; see docs/internals/formats.md. */
+    /** Chosen by measurement. */
     public static final Shape DEFAULT = new Shape(512, 64, 32);
 
     int most(int level) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A string of which one command reads or writes parts. Nothing is written before {@link #save}. A long one is then cut into pages, so that
- * the next change costs a page and not the string; see docs/internals/formats.md.
+ * the next change costs a page and not the string; see docs/internals/engine.md.
  *
  * <pre>
  * head:    size is the length in bytes

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 
 /**
  * When to fold deltas into a new layer, and which layers to merge. Filters make layers cheap to read, so merges are as late and as wide
- * as possible, which keeps write amplification low (docs/internals/formats.md).
+ * as possible, which keeps write amplification low (docs/internals/storage-server.md).
  */
 public enum FoldPolicy {
   /** Keeps write amplification low. */
