@@ -3,9 +3,11 @@ package io.pika.testkit.process;
 import io.pika.testkit.wire.RespConnection;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -15,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
 
 /**
  * The JVM's AOT caches of a manager and of a node as tests run them: a start without one takes seconds of processor time, and tests start
@@ -37,10 +41,16 @@ record StartCaches(Path directory, Use use) {
     READ, MAKE
   }
 
+  /** A run whose processes write the caches. */
+  interface Training {
+    void run(StartCaches caches) throws IOException;
+  }
+
   /** Prepared by whoever asks first in this process. */
   private static final class Shared {
-    static final StartCaches CACHES = prepare(
-        Path.of(System.getProperty(SETTING, NONE.directory.toString())));
+    static final StartCaches CACHES = System.getProperty(SETTING) == null
+        ? NONE
+        : prepare(Path.of(System.getProperty(SETTING)), JavaProcess.classPath(), StartCaches::make);
   }
 
   static StartCaches shared() {
@@ -66,19 +76,23 @@ record StartCaches(Path directory, Use use) {
     return arguments.stream().filter(each -> !each.startsWith(CACHE) && !each.startsWith(LIBRARIES)).toList();
   }
 
-  private static StartCaches prepare(Path directory) {
+  /** JDK 25.0.3 accepts a cache that was made from other jars, so this returns none that does not match the class path. */
+  static StartCaches prepare(Path directory, String classPath, Training training) {
     try {
-      String jars = jars();
-      if (System.getProperty(SETTING) != null && !jars.isEmpty()) {
-        Files.createDirectories(directory);
-        // Test processes run side by side: the others wait.
-        try (FileChannel channel = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE,
-            StandardOpenOption.WRITE); FileLock _ = channel.lock()) {
-          Path madeFrom = directory.resolve(MADE_FROM);
-          if (!Files.exists(madeFrom) || !Files.readString(madeFrom).equals(jars)) {
-            make(new StartCaches(directory, Use.MAKE));
-            Files.writeString(madeFrom, jars);
-          }
+      String jars = jars(classPath);
+      if (jars.isEmpty()) {
+        return NONE;
+      }
+      Files.createDirectories(directory);
+      // Test processes run side by side: the others wait.
+      try (FileChannel channel = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE,
+          StandardOpenOption.WRITE); FileLock _ = channel.lock()) {
+        Path madeFrom = directory.resolve(MADE_FROM);
+        if (!Files.exists(madeFrom) || !Files.readString(madeFrom).equals(jars)) {
+          Files.deleteIfExists(madeFrom);
+          deleteCaches(directory);
+          training.run(new StartCaches(directory, Use.MAKE));
+          Files.writeString(madeFrom, jars);
         }
       }
     } catch (IOException trouble) {
@@ -87,17 +101,32 @@ record StartCaches(Path directory, Use use) {
     return new StartCaches(directory, Use.READ);
   }
 
-  /** All that classes come from, with their times; empty: some come from a directory, and the JVM makes no cache of those. */
-  private static String jars() throws IOException {
-    List<String> jars = new ArrayList<>();
-    for (String entry : JavaProcess.classPath().split(File.pathSeparator)) {
+  private static void deleteCaches(Path directory) throws IOException {
+    try (DirectoryStream<Path> caches = Files.newDirectoryStream(directory, "*.aot")) {
+      for (Path cache : caches) {
+        Files.delete(cache);
+      }
+    }
+  }
+
+  /** The runtime, and each jar with its time and checksum. Empty if classes come from a directory, of which the JVM makes no cache. */
+  private static String jars(String classPath) throws IOException {
+    List<String> jars = new ArrayList<>(List.of(System.getProperty("java.home") + " " + Runtime.version()));
+    for (String entry : classPath.split(File.pathSeparator)) {
       Path jar = Path.of(entry);
       if (!Files.isRegularFile(jar)) {
         return "";
       }
-      jars.add(jar + " " + Files.getLastModifiedTime(jar));
+      jars.add(jar + " " + Files.getLastModifiedTime(jar) + " " + checksum(jar));
     }
     return String.join("\n", jars);
+  }
+
+  private static long checksum(Path file) throws IOException {
+    try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32())) {
+      in.transferTo(OutputStream.nullOutputStream());
+      return in.getChecksum().getValue();
+    }
   }
 
   /** A first run, after which each process writes down what it has loaded. */
