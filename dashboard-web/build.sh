@@ -26,7 +26,7 @@ build() {
   mkdir -p target/classes
   rm -f target/console.built target/without-console
   if ! has_node; then
-    do_without "Node.js 20.19 or newer with npm is needed for it (Debian, Ubuntu: apt-get install nodejs npm)"
+    do_without "to get it, install Node.js 20.19 or newer with npm (https://nodejs.org/en/download), then run ./pika down and ./pika up"
   elif ! install_packages; then
     do_without "npm could not get its packages, see dashboard-web/target/npm.log"
   else
