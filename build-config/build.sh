@@ -49,24 +49,10 @@ build_if_stale() {
   unlock_build
 }
 
-# The lock is a link that names its owner: made in one step, and read to see whether the owner still lives.
 lock_build() {
-  local lock="$root/target/build.lock" owner told=''
   mkdir -p "$root/target"
-  until ln -s "pid-$$" "$lock" 2>/dev/null; do
-    owner=$(readlink "$lock" || true)
-    [ -n "$owner" ] || [ -w "$root/target" ] || die "cannot write to $root/target"
-    if [ -n "$owner" ] && ! kill -0 "${owner#pid-}" 2>/dev/null; then
-      mv -f "$lock" "$lock.dead.$$" 2>/dev/null && rm -f "$lock.dead.$$"
-      continue
-    fi
-    [ -n "$told" ] || say "waiting for process ${owner#pid-}, which is building (if it is not: rm $lock)"
-    told=yes
-    sleep 1
-  done
+  take_lock "$root/target/build.lock" building
   trap unlock_build EXIT
-  trap 'exit 130' INT
-  trap 'exit 143' TERM HUP
 }
 
 unlock_build() {
@@ -74,51 +60,30 @@ unlock_build() {
   trap - EXIT INT TERM HUP
 }
 
-# The log may vanish with a container, so its end is printed.
-die_with_log() {
-  say "$1; the end of $2:"
-  say ""
-  tail -n 30 "$2" >&2
-  exit 1
-}
-
 build() {
   local log="$root/target/build.log" started=$SECONDS
   if [ -d "$dist/lib" ]; then say "building what has changed…"; else say "building (first time takes some minutes)…"; fi
   mkdir -p "$dist"
+  stop_background_training
   # Libraries that a changed pom no longer names must not stay on the class path.
   if [ -f "$dist/built" ] && changed_since_build pom.xml; then
     rm -rf "$dist/lib"
   fi
   : > "$dist/building" # the time of the start: what is edited meanwhile counts as newer
   note_unchecked
-  if ! maven -q -Dquick -Dmaven.test.skip=true -pl admin-cli -am package > "$log" 2>&1 < /dev/null; then
+  if ! maven -q -T 2 -Dquick -Dmaven.test.skip=true -pl admin-cli -am package > "$log" 2>&1 < /dev/null; then
     die_with_log "the build failed" "$log"
   fi
   mv -f "$dist/building" "$dist/built"
   say "built in $((SECONDS - started)) s"
   [ ! -f "$without_console" ] || say "$(cat "$without_console")"
-  if [ -n "${PIKA_NO_CACHES-}" ]; then
-    rm -rf "$dist/aot" "$dist/native"
-    return 0
-  fi
-  train "$java_home" "$root" "$dist" ||
-    say "no caches for fast starts could be made, see $root/target/training.log; everything works without them"
+  find_caches || discard_caches "$dist"
 }
 
-# Runs every program once, so that each writes an AOT cache. A cache is valid only for the Java runtime that wrote it.
-train() {
-  local runtime=$1 home=$2 output=$3 started=$SECONDS
-  rm -rf "$output/aot" "$output/native"
-  mkdir -p "$output/aot" "$output/native"
-  # Options as in run_cli: a cache holds for the collector and the class path that it was made with.
-  if "$runtime/bin/java" "${cli_engine[@]}" "${portable_cache[@]}" "-XX:AOTCacheOutput=$output/aot/pika.aot" "-Dpika.home=$home" \
-    -cp "$(class_path "$output")" io.pika.cli.Training > "$root/target/training.log" 2>&1 < /dev/null; then
-    say "caches for fast starts made in $((SECONDS - started)) s"
-  else
-    rm -f "$output"/aot/*.jar # nothing has shown that it runs
-    return 1
-  fi
+# ./pika build and ./pika bench wait for the caches, so that nothing runs in the background afterwards.
+make_caches_if_missing() {
+  [ -n "${PIKA_NO_BUILD-}${PIKA_NO_CACHES-}" ] || make_caches ||
+    say "no caches for fast starts could be made, see $caches/training.log; everything works without them"
 }
 
 is_bench_stale() {

@@ -1,7 +1,7 @@
 # The commands of ./pika in a source checkout. The launcher loads this file and sets $root. Environment variables:
 #   PIKA_JAVA_HOME  the JDK to use
-#   PIKA_NO_BUILD   when set, runs what was built last
-#   PIKA_NO_CACHES  when set, a build leaves out the caches for fast starts
+#   PIKA_NO_BUILD   when set, runs what was built last, and makes no caches
+#   PIKA_NO_CACHES  when set, only ./pika train makes the caches for fast starts
 #   PIKA_MAVEN_OPTS more arguments for every Maven run, such as -Dmaven.repo.local=DIR or --offline
 
 for part in jdk build package test test-tools test-report; do source "$root/build-config/$part.sh"; done
@@ -14,11 +14,12 @@ run_checkout() {
     soak) shift; find_jdk; soak "$@" ;;
     lint) shift; find_jdk; lint "$@" ;;
     fmt) find_jdk; maven -q spotless:apply ;;
-    bench) shift; find_jdk; build_if_stale; build_bench_if_stale; run_bench "$@" ;;
-    build) find_jdk; build_if_stale; say "built: $dist/lib" ;;
+    bench) shift; find_jdk; build_if_stale; build_bench_if_stale; make_caches_if_missing; run_bench "$@" ;;
+    build) find_jdk; build_if_stale; make_caches_if_missing; say "built: $dist/lib" ;;
+    train) shift; find_jdk; [ $# -gt 0 ] || build_if_stale; train "$@" ;;
     package) shift; package "$@" ;;
     server) shift; find_jdk; build_if_stale; run_server "$@" ;;
-    *) find_jdk; build_if_stale; run_cli "$@" ;;
+    *) find_jdk; build_if_stale; run_command "$@" ;;
   esac
 }
 

@@ -8,7 +8,8 @@ package_usage() {
 Usage: ./pika package
 
 Writes target/pika-VERSION.tar.gz and prints its path. The archive holds bin/pika, a Java runtime, the console, etc/ and docs/.
-It runs on the operating system and CPU architecture on which it was built. docs/deployment.md explains how to install it.
+It runs on the operating system and CPU architecture on which it was built. It has no AOT caches: pika train makes them
+after the installation. docs/deployment.md explains how to install it.
 EOF
 }
 
@@ -31,8 +32,7 @@ package() {
   rm -rf "$work"
   stage_package "$work/$name"
   case "$(tar --version)" in *GNU*) owner=(--owner=0 --group=0) ;; esac
-  # tar keeps modification times, which the JVM compares with those recorded in the AOT caches.
-  tar -cf - "${owner[@]}" --numeric-owner -C "$work" "$name" | gzip -3 > "$work/archive"
+  tar -cf - "${owner[@]}" --numeric-owner -C "$work" "$name" | gzip > "$work/archive"
   mv -f "$work/archive" "$root/target/$name.tar.gz"
   rm -rf "$work"
   unlock_build
@@ -50,9 +50,8 @@ stage_package() {
   drop_foreign_libraries "$stage"/lib/rocksdbjni-*.jar
   "$java_home/bin/jlink" --add-modules "$RUNTIME_MODULES" --no-header-files --no-man-pages --output "$stage/runtime" >&2 ||
     die "jlink failed; some distributions ship the JDK's jmods as a separate package"
-  # The run is a whole cluster, whose deadlines a busy build machine can miss.
-  train "$stage/runtime" "$stage" "$stage" || { say "the first run failed; trying once more"; train "$stage/runtime" "$stage" "$stage"; } ||
-    die_with_log "the packaged programs failed their first run" "$root/target/training.log"
+  discard_caches "$stage" # leaves the name that etc/jvm/installed-node.options uses
+  "$stage/bin/pika" --version > /dev/null || die "the packaged command line does not run"
   chmod -R u+w,go=rX "$stage"
 }
 

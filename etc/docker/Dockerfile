@@ -23,7 +23,8 @@ COPY build-config/*.sh build-config/
 COPY docs docs
 COPY etc etc
 COPY --from=jars /lib target/dist/lib
-RUN PIKA_NO_BUILD=1 ./pika package && mkdir /opt/pika && tar -xzf target/pika-*.tar.gz -C /opt/pika --strip-components=1
+RUN PIKA_NO_BUILD=1 ./pika package && mkdir /opt/pika && tar -xzf target/pika-*.tar.gz -C /opt/pika --strip-components=1 \
+  && /opt/pika/bin/pika train
 
 # The runtime and RocksDB need glibc.
 FROM debian:13-slim

@@ -82,7 +82,7 @@ import picocli.CommandLine.Spec;
     "  ./pika table create app --serverless --password-prompt",
     "  ./pika table branch app app-before --at 10m",
     "  ./pika tenant create acme --password-prompt", "",
-    "Also: ./pika bench (docs/performance.md), ./pika test, ./pika fmt (CONTRIBUTING.md). Every command has --help.",
+    "Also: ./pika train, ./pika bench (docs/performance.md), ./pika test, ./pika fmt (CONTRIBUTING.md). Every command has --help.",
     "Exit codes: 0 success, 1 failure, 2 usage error, 3 manager unreachable, 4 request rejected, 5 permission denied."})
 public final class PikaCommand implements Runnable {
   @Spec

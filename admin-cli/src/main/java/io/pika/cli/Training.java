@@ -33,7 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The build's last step: runs a cluster with every role in a directory of its own, asks them and the command line for a little
+ * The JVM behind {@code pika train}: runs a cluster with every role in a directory of its own, asks them and the command line for a little
  * of everything, and ends them. Each JVM then writes what it has loaded to a cache that later starts read; this one too.
  */
 final class Training {
@@ -66,14 +66,16 @@ final class Training {
     this.directory = directory;
   }
 
-  /** @param arguments none */
+  /** @param arguments the directory of the caches, and a temporary one for the clusters and the results */
   public static void main(String[] arguments)
       throws IOException, ApiException, LocalTrouble, InterruptedException {
     Path home = Path.of(System.getProperty("pika.home", "")).toAbsolutePath();
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-    Programs programs = new Programs(home, java, System.getenv().getOrDefault("PATH", "")).training();
-    new Training(programs, Files.createTempDirectory("pika-training")).run();
-    new Training(programs, Files.createTempDirectory("pika-training")).runStandalone();
+    Path output = Path.of(arguments[1]);
+    Programs programs = new Programs(home, java, System.getenv().getOrDefault("PATH", ""))
+        .training(new StartCache(Path.of(arguments[0]), StartCache.Use.MAKE, output));
+    new Training(programs, Files.createTempDirectory(output, "cluster")).run();
+    new Training(programs, Files.createTempDirectory(output, "standalone")).runStandalone();
   }
 
   private void run() throws IOException, ApiException, LocalTrouble, InterruptedException {

@@ -130,6 +130,17 @@ class LauncherTest {
   }
 
   @Test
+  void buildOnTheWayToACommandMakesNoCachesAndDropsStaleOnes() throws Exception {
+    jdk("jdk-25", "25");
+    Path stale = Files.createFile(
+        Files.createDirectories(project.resolve("target/dist/aot")).resolve("pika-compute.aot"));
+    assertThat(pika(Map.of(), "status").text()).contains("built in");
+    assertThat(stale).doesNotExist();
+    pika(Map.of("PIKA_NO_CACHES", "1"), "build");
+    assertThat(project.resolve("target/dist/training.log")).doesNotExist();
+  }
+
+  @Test
   void onlyWhatIsStaleIsBuilt() throws Exception {
     jdk("jdk-25", "25");
     pika(Map.of(), "status");
@@ -348,7 +359,8 @@ class LauncherTest {
     String options = "[-XX:+UnlockDiagnosticVMOptions]\n[-XX:-AOTAdapterCaching]";
     assertThat(pika(Map.of(), "status").text()).contains(options);
     assertThat(pika(Map.of(), "import").text()).contains(options);
-    assertThat(project.resolve("target/training.log")).content().contains(options);
+    pika(Map.of(), "build");
+    assertThat(project.resolve("target/dist/training.log")).content().contains(options);
   }
 
   @Test
@@ -360,7 +372,8 @@ class LauncherTest {
     }
     String classPath = "[%1$s/Z.jar:%1$s/a.jar:%1$s/b.jar]".formatted(lib);
     assertThat(pika(Map.of(), "status").text()).contains(classPath);
-    assertThat(project.resolve("target/training.log")).content().contains(classPath);
+    pika(Map.of(), "build");
+    assertThat(project.resolve("target/dist/training.log")).content().contains(classPath);
   }
 
   @Test

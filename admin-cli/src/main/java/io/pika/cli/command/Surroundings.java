@@ -3,6 +3,7 @@ package io.pika.cli.command;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalCluster;
 import io.pika.cli.local.Programs;
+import io.pika.cli.local.StartCache;
 import io.pika.cli.show.Screen;
 import io.pika.core.text.UserText;
 import java.io.IOException;
@@ -56,6 +57,6 @@ public record Surroundings(Screen screen, Map<String, String> environment, Path 
   }
 
   public Programs programs() {
-    return new Programs(home, java, environment.getOrDefault("PATH", ""));
+    return new Programs(home, java, environment.getOrDefault("PATH", ""), StartCache.of(environment));
   }
 }

@@ -27,7 +27,7 @@ import java.util.stream.StreamSupport;
  */
 public record Programs(Path home, Path java, String path, StartCache cache) {
   public Programs(Path home, Path java, String path) {
-    this(home, java, path, new StartCache(dist(home), StartCache.Use.READ));
+    this(home, java, path, StartCache.NONE);
   }
 
   private static Path dist(Path home) {
@@ -37,22 +37,28 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
 
   /** The directory with all jars. */
   public Path libraries() {
-    return cache.dist().resolve("lib");
+    return dist(home).resolve("lib");
   }
 
-  /** The same, but processes leave behind what makes later ones start fast: the build's training run. */
-  public Programs training() throws IOException {
+  /** The same, but processes leave behind what makes later ones start fast. */
+  public Programs training(StartCache making) throws IOException {
     Member node = new Member.Node(1);
-    cache.join(node, jar(node));
-    return new Programs(home, java, path, new StartCache(cache.dist(), StartCache.Use.MAKE));
+    making.join(node, jar(node));
+    return new Programs(home, java, path, making);
   }
 
   /** The command line of a process of the cluster; it is on its own when the terminal goes away. */
   List<String> command(Member member, ClusterDir dir, ClusterDir.Description cluster) throws IOException {
     List<String> command = new ArrayList<>();
-    // A session of its own: neither Ctrl-C nor the end of the terminal reaches the process.
-    find("setsid").or(() -> find("nohup")).ifPresent(detach -> command.add(detach.toString()));
-    command.addAll(jvm(member, memoryBytes(member, dir), List.of("-Dpika.process=" + member.name())));
+    List<String> properties = new ArrayList<>(List.of("-Dpika.process=" + member.name()));
+    if (cache.use() == StartCache.Use.MAKE) {
+      // The launcher ends a training run by killing its process group and deleting its directory.
+      properties.add("-Djava.io.tmpdir=" + cache.output());
+    } else {
+      // A session of its own: neither Ctrl-C nor the end of the terminal reaches the process.
+      find("setsid").or(() -> find("nohup")).ifPresent(detach -> command.add(detach.toString()));
+    }
+    command.addAll(jvm(member, memoryBytes(member, dir), properties));
     command.addAll(MemberSettings.arguments(member, dir, cluster));
     return command;
   }

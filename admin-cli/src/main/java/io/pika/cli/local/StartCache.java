@@ -10,14 +10,18 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What the build prepares so that processes start fast: for each program the JVM's AOT cache of its classes, a node's jars as one, and RocksDB's
- * library, which otherwise every start unpacks. All of it can be missing: then a start only takes longer. The JVM itself
- * refuses a cache that was made from other jars, and says so in the process's log.
+ * What a training run prepares so that processes start fast: for each program the JVM's AOT cache of its classes, a node's jars as one, and
+ * RocksDB's library, which otherwise every start unpacks. All of it can be missing: then a start only takes longer. The JVM may accept a cache
+ * that was made from other jars, so only the directory that the launcher has checked is read.
  *
- * @param dist where the build puts what it makes
+ * @param dist the directory with {@code aot}, {@code native} and {@code lib}
  * @param use whether processes read the caches, or make them when they end
+ * @param output where a training run writes; the launcher moves complete results to {@code dist}
  */
-public record StartCache(Path dist, Use use) {
+public record StartCache(Path dist, Use use, Path output) {
+  /** The environment variable in which the launcher names the directory that matches the jars. Empty if there is none. */
+  public static final String VARIABLE = "PIKA_VALID_CACHES";
+  static final StartCache NONE = new StartCache(Path.of(""), Use.NONE);
   /** In the training cluster, the first node that has the data role only. */
   public static final Member.Node TRAINED_NODE = new Member.Node(ServerlessSetup.STORAGE_NODES + 1);
   public static final Member.Compute TRAINED_COMPUTE = new Member.Compute(1);
@@ -28,13 +32,24 @@ public record StartCache(Path dist, Use use) {
 
   /** What a start does with a cache. */
   public enum Use {
-    READ, MAKE
+    NONE, READ, MAKE
+  }
+
+  StartCache(Path dist, Use use) {
+    this(dist, use, dist);
+  }
+
+  /** The caches that the launcher has checked. */
+  public static StartCache of(Map<String, String> environment) {
+    String directory = environment.getOrDefault(VARIABLE, "");
+    return directory.isEmpty() ? NONE : new StartCache(Path.of(directory), Use.READ);
   }
 
   /** For the command line of the JVM. */
   List<String> arguments(Member member) {
-    Path cache = dist.resolve("aot").resolve(cacheName(member) + ".aot");
+    Path cache = output.resolve("aot").resolve(cacheName(member) + ".aot");
     return switch (use) {
+      case NONE -> List.of();
       // One of each kind is enough, and two must not write the same file.
       case MAKE -> WRITERS.contains(member) ? List.of("-XX:AOTCacheOutput=" + cache) : List.of();
       case READ -> {
@@ -51,20 +66,17 @@ public record StartCache(Path dist, Use use) {
   }
 
   /**
-   * The class path of a process. Who builds with Maven alone makes new jars and no cache: then the joined one has old code.
+   * The class path of a process.
    *
    * @param own the program's jar, which names the libraries beside it
    */
-  Path jar(Member member, Path own) throws IOException {
-    long joinedAt = joined(member).toFile().lastModified();
-    try (Stream<Path> jars = Files.list(own.resolveSibling(""))) {
-      return jars.allMatch(jar -> jar.toFile().lastModified() < joinedAt) ? joined(member) : own;
-    }
+  Path jar(Member member, Path own) {
+    return use != Use.NONE && Files.exists(joined(member)) ? joined(member) : own;
   }
 
   /** Before the program runs for its cache, which holds for one class path. */
   void join(Member member, Path own) throws IOException {
-    JoinedJar.write(own, joined(member));
+    JoinedJar.write(dist.resolve("lib").resolve(own.getFileName()), joined(member));
   }
 
   private Path joined(Member member) {
@@ -95,6 +107,7 @@ public record StartCache(Path dist, Use use) {
   /** RocksDB unpacks into the directory that is named here; told of its C library, it starts no process to find out. */
   Map<String, String> environment(Member member) {
     return switch (use) {
+      case NONE -> Map.of();
       // Two that unpack at once would read what the other one is writing.
       case MAKE ->
         member.equals(TRAINED_NODE) ? Map.of("ROCKSDB_SHAREDLIB_DIR", libraries().toString()) : Map.of();
@@ -105,6 +118,6 @@ public record StartCache(Path dist, Use use) {
   }
 
   private Path libraries() {
-    return dist.resolve("native");
+    return output.resolve("native");
   }
 }

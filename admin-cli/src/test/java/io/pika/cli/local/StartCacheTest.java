@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -51,16 +50,34 @@ class StartCacheTest {
   }
 
   @Test
-  void jarsThatWereJoinedAreTakenUntilOneIsNewer() throws Exception {
-    Path own = Files.setLastModifiedTime(write("lib/own.jar"), FileTime.fromMillis(1_000));
+  void joinedJarIsTakenIfThereIsOne() throws Exception {
+    Path own = write("lib/own.jar");
     assertThat(reading().jar(NODE, own)).isEqualTo(own);
     Path joined = write("aot/pika-node.jar");
     assertThat(reading().jar(NODE, own)).isEqualTo(joined);
     assertThat(making().jar(NODE, own)).isEqualTo(joined);
     assertThat(reading().jar(new Member.Manager(), own)).isEqualTo(own);
+  }
 
-    Files.setLastModifiedTime(write("lib/library.jar"), Files.getLastModifiedTime(joined));
-    assertThat(reading().jar(NODE, own)).isEqualTo(own);
+  @Test
+  void cachesThatTheLauncherHasNotCheckedAreIgnored() throws Exception {
+    Path own = write("lib/pika-node-1.jar");
+    for (String name : List.of("aot/pika-node.jar", "aot/pika-node.aot", "etc/jvm/pika-node.options",
+        "native/" + System.mapLibraryName("rocksdbjni"))) {
+      write(name);
+    }
+    Programs unchecked = new Programs(dist, Path.of("java"), "",
+        StartCache.of(Map.of(StartCache.VARIABLE, "")));
+    assertThat(unchecked.foreground(NODE, 1L << 30, Map.of())).contains(own.toString())
+        .noneMatch(argument -> argument.matches(".*(AOTCache|library.path|ROCKSDB).*"));
+    assertThat(StartCache.of(Map.of(StartCache.VARIABLE, dist.toString()))).isEqualTo(reading());
+  }
+
+  @Test
+  void trainingWritesNoCacheWhereAStartCouldReadIt() {
+    Path output = dist.resolve("training");
+    assertThat(new StartCache(dist, StartCache.Use.MAKE, output).arguments(NODE))
+        .containsExactly("-XX:AOTCacheOutput=" + output.resolve("aot/pika-node.aot"));
   }
 
   @Test

@@ -33,7 +33,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
  */
 final class DocumentedCommandsTest {
   /** The launcher script handles these itself, so only the verb is checked. */
-  private static final Set<String> LAUNCHER_VERBS = Set.of("test", "lint", "soak", "fmt", "build", "package");
+  private static final Set<String> LAUNCHER_VERBS = Set.of("test", "lint", "soak", "fmt", "build", "package",
+      "train");
   /** {@code pika server} passes unknown options to the server, which knows these. */
   private static final Set<String> SERVER_SWITCHES = Set.of("--new-admin-token", "--accept-log-damage",
       "--accept-restored-manager", "--discard-replicated-tables");

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The output of {@code ./pika package}, unpacked read-only under a path with spaces.
+ * The output of {@code ./pika package}, with its caches made, then moved to a read-only path with spaces.
  *
  * @param tools the users' whole PATH: a few standard programs and redis-cli, but no Java
  */
@@ -27,13 +27,16 @@ record InstalledPackage(Path home, Path tools) {
     assumeTrue(checkout.execute(List.of("redis-cli", "--version")).exitCode() == 0,
         "redis-cli is not installed");
     Path archive = Path.of(checkout.succeed("package").out().strip());
+    assertThat(Files.size(archive)).as("bytes in the archive").isLessThan(200_000_000);
     Run unpack = checkout.execute(List.of("bash", "-ec",
         """
-            mkdir -m 755 'my programs' tools
-            tar -xpzf "$0" -C 'my programs'
+            mkdir -m 755 unpacked tools
+            tar -xpzf "$0" -C unpacked
+            unpacked/*/pika train
+            mv unpacked 'my programs'
             chmod -R a-w 'my programs'
             chmod 755 .
-            for tool in bash env dirname readlink nohup cat head base64 tee redis-cli; do ln -s "$(command -v $tool)" tools/; done
+            for tool in bash env dirname readlink nohup cksum wc cat head base64 tee redis-cli; do ln -s "$(command -v $tool)" tools/; done
             """,
         archive.toString()));
     assertThat(unpack.exitCode()).as(unpack.err()).isZero();

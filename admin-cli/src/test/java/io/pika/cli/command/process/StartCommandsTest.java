@@ -6,6 +6,7 @@ import io.pika.cli.command.ExitCode;
 import io.pika.cli.command.InProcessCli;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.EtcdSetup;
+import io.pika.cli.local.StartCache;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -126,6 +127,7 @@ class StartCommandsTest {
 
   private int run(String... arguments) {
     output.getBuffer().setLength(0);
-    return new InProcessCli(Map.of("MALLOC_ARENA_MAX", "7"), home, output, output).run(arguments);
+    return new InProcessCli(Map.of("MALLOC_ARENA_MAX", "7", StartCache.VARIABLE, home.toString()), home,
+        output, output).run(arguments);
   }
 }
