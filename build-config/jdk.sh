@@ -1,10 +1,10 @@
-# Finds the JDK of a checkout.
+# Finds the JDK of a checkout, or installs one.
 
 readonly NEEDED_JDK=25
 
 # Sets java_home and java_major to the first JDK that is new enough; the place that the user named goes first.
 find_jdk() {
-  local candidate on_path
+  local candidate on_path brew keg
   java_home='' java_major=0
   if [ -n "${PIKA_JAVA_HOME-}" ]; then
     consider "$PIKA_JAVA_HOME"
@@ -21,7 +21,40 @@ find_jdk() {
     [ -z "$java_home" ] || break
     [ ! -d "$candidate" ] || consider "$candidate"
   done
+  # Homebrew does not link its JDKs into the PATH.
+  for brew in ${HOMEBREW_PREFIX:+"$HOMEBREW_PREFIX"} /opt/homebrew /usr/local /home/linuxbrew/.linuxbrew; do
+    for keg in "$brew/opt/openjdk@$NEEDED_JDK" "$brew/opt/openjdk"; do
+      [ -n "$java_home" ] || consider "$keg/libexec/openjdk.jdk/Contents/Home"
+      [ -n "$java_home" ] || consider "$keg/libexec"
+    done
+  done
+  [ -n "$java_home" ] || use_conda_jdk
   [ -n "$java_home" ] || explain_missing_jdk
+}
+
+# Prints the path of micromamba, mamba or conda. Their shell setup defines a function and a variable, and may leave the PATH alone.
+conda_program() {
+  command -v micromamba || command -v mamba || command -v conda || command -v "${MAMBA_EXE:-${CONDA_EXE:-conda}}"
+}
+
+# A conda environment cannot be renamed, so a file marks a complete installation.
+use_conda_jdk() {
+  local prefix=$user_cache/jdk-$NEEDED_JDK installer
+  if [ ! -f "$prefix/installed" ] && installer=$(conda_program) && mkdir -p "$user_cache"; then
+    take_lock "$prefix.lock" "installing a JDK"
+    if [ ! -f "$prefix/installed" ]; then
+      say "no JDK $NEEDED_JDK was found; installing openjdk from conda-forge into $prefix"
+      rm -rf "$prefix"
+      if "$installer" create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge "openjdk=$NEEDED_JDK" >&2 < /dev/null; then
+        : > "$prefix/installed"
+      else
+        say "pika: $installer could not install openjdk"
+      fi
+    fi
+    rm -f "$prefix.lock"
+    trap - INT TERM HUP
+  fi
+  [ ! -f "$prefix/installed" ] || consider "$prefix/lib/jvm"
 }
 
 # A JDK says its version in a file, so that no JVM has to be started to learn it.
@@ -49,15 +82,31 @@ explain_missing_jdk() {
   cat >&2 <<EOF
 pika: a JDK $NEEDED_JDK or newer is needed and was not found.
 
-  looked at: PIKA_JAVA_HOME, JAVA_HOME (${JAVA_HOME:-not set}), PATH, ${PIKA_JVM_DIR:-/usr/lib/jvm}, ~/.jdks, ~/.sdkman
+  looked at: PIKA_JAVA_HOME, JAVA_HOME (${JAVA_HOME:-not set}), PATH, ${PIKA_JVM_DIR:-/usr/lib/jvm}, ~/.jdks, ~/.sdkman, Homebrew
   java on the PATH: $found
 
 Install one, then try again:
-  Debian, Ubuntu   sudo apt-get install openjdk-$NEEDED_JDK-jdk   (or temurin-$NEEDED_JDK-jdk, see https://adoptium.net/installation/linux)
-  Fedora           sudo dnf install java-$NEEDED_JDK-openjdk-devel
-  macOS            brew install openjdk@$NEEDED_JDK
-  without root     curl -s https://get.sdkman.io | bash, then: sdk install java $NEEDED_JDK-tem
-or set PIKA_JAVA_HOME to the directory of one.
+
+  $(jdk_install_command)
+
+Or set PIKA_JAVA_HOME to the directory of one. With micromamba or conda on the PATH, ./pika installs one itself.
 EOF
   exit 1
+}
+
+# Older releases of Debian and Ubuntu have no package of this JDK.
+jdk_install_command() {
+  if command -v brew >/dev/null; then
+    echo "brew install openjdk@$NEEDED_JDK"
+  elif apt-cache show "openjdk-$NEEDED_JDK-jdk-headless" >/dev/null 2>&1; then
+    echo "sudo apt-get install openjdk-$NEEDED_JDK-jdk-headless"
+  elif command -v dnf >/dev/null; then
+    echo "sudo dnf install java-$NEEDED_JDK-openjdk-devel"
+  elif command -v zypper >/dev/null; then
+    echo "sudo zypper install java-$NEEDED_JDK-openjdk-devel"
+  elif command -v pacman >/dev/null; then
+    echo "sudo pacman -S jdk-openjdk"
+  else
+    echo "curl -s https://get.sdkman.io | bash && source ~/.sdkman/bin/sdkman-init.sh && sdk install java $NEEDED_JDK-tem"
+  fi
 }

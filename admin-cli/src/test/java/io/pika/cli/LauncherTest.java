@@ -122,11 +122,51 @@ class LauncherTest {
   }
 
   @Test
-  void withoutAJdkItSaysHowToGetOne() throws Exception {
+  void withoutAJdkItPrintsTheCommandForThisSystem() throws Exception {
+    Path bin = hideInstallers();
+    assertThat(pika(Map.of(), "up").text()).contains("sdk install java 25-tem");
+    script(bin.resolve("apt-cache"), "");
     Run run = pika(Map.of(), "up");
     assertThat(run.exitCode()).isEqualTo(1);
-    assertThat(run.text()).contains("a JDK 25 or newer is needed", "apt-get install", "PIKA_JAVA_HOME");
+    assertThat(run.text()).contains("a JDK 25 or newer is needed", "apt-get install", "PIKA_JAVA_HOME")
+        .doesNotContain("sdk install", "brew install", "dnf");
+    script(bin.resolve("brew"), "");
+    assertThat(pika(Map.of(), "up").text()).contains("brew install openjdk@25").doesNotContain("apt-get");
     assertThat(builds()).isZero();
+  }
+
+  @Test
+  void missingJdkIsInstalledFromCondaForgeOnceItSucceeds() throws Exception {
+    Path download = Files.move(jdk("conda-jdk", "25.0.2"), home.resolve("download"));
+    script(hideInstallers().resolve("micromamba"),
+        "echo \"$*\"; mkdir -p \"$5/lib\"; cp -R '" + download + "' \"$5/lib/jvm\"; exit ${CONDA_RC:-0}");
+    Run interrupted = pika(Map.of("CONDA_RC", "1"), "status");
+    assertThat(interrupted.text()).contains("could not install openjdk", "a JDK 25 or newer is needed");
+    assertThat(interrupted.exitCode()).isEqualTo(1);
+    assertThat(pika(Map.of(), "status").text()).contains("installing openjdk from conda-forge",
+        "--prefix " + home + "/.cache/pika/jdk-25 --override-channels --channel conda-forge openjdk=25",
+        "conda-jdk runs:");
+    assertThat(pika(Map.of(), "status").text()).contains("conda-jdk runs:").doesNotContain("conda-forge");
+  }
+
+  @Test
+  void homebrewsJdkIsFound() throws Exception {
+    hideInstallers();
+    Path contents = Files.createDirectories(home.resolve("brew/opt/openjdk@25/libexec/openjdk.jdk/Contents"));
+    Files.move(jdk("keg", "25"), contents.resolve("Home"));
+    assertThat(pika(Map.of("HOMEBREW_PREFIX", home.resolve("brew").toString()), "status").text())
+        .contains("keg runs:");
+  }
+
+  /** Reduces the PATH to the returned directory, which has neither Java nor a package manager. */
+  private Path hideInstallers() throws IOException {
+    Path bin = Files.createDirectories(temporary.resolve("tools"));
+    for (String tool : List.of("cat", "cp", "dirname", "find", "head", "ln", "mkdir", "mv", "readlink",
+        "rm")) {
+      script(bin.resolve(tool), "PATH=/usr/bin:/bin exec " + tool + " \"$@\"");
+    }
+    path = bin.toString();
+    return bin;
   }
 
   @Test
