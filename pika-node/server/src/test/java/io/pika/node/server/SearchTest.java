@@ -99,6 +99,26 @@ class SearchTest {
         """);
   }
 
+  /** A stale posting changes no match, because the document's row decides those. It does count in the word's frequency. */
+  @Test
+  void aWordThatLeavesADocumentLeavesNoPosting() throws IOException {
+    Transcript.check(client, """
+        FT.CREATE i SCHEMA t TEXT --> OK
+        HSET a t fox --> 1
+        HSET b t owl --> 1
+        """);
+    String scored = Transcript.show(client.call("FT.SEARCH", "i", "fox", "NOCONTENT", "WITHSCORES"));
+    assertThat(scored).startsWith("(1 a ");
+    Transcript.check(client, """
+        HSET b t fox --> 0
+        FT.SEARCH i fox LIMIT 0 0 --> (2)
+        HSET b t owl --> 0
+        HSET c t fox --> 1
+        DEL c --> 1
+        FT.SEARCH i fox NOCONTENT WITHSCORES --> %s
+        """.formatted(scored));
+  }
+
   @Test
   void aSlotThatHasLostItsDefinitionsGetsThemAgain() throws IOException {
     Transcript.check(client, """

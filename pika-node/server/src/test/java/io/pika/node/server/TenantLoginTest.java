@@ -118,6 +118,16 @@ class TenantLoginTest {
   }
 
   @Test
+  void outsideItsTenantATableLooksAbsentEvenWithItsPassword() throws IOException {
+    String absent = last(node.connect(), "AUTH shop-pw", "SELECT acme/none");
+    assertThat(absent).isNotEqualTo("OK");
+    for (String table : List.of("acme/shop", "globex/db0")) {
+      assertThat(last(node.connect(), "AUTH shop-pw", "SELECT " + table))
+          .isEqualTo(absent.replace("acme/none", table));
+    }
+  }
+
+  @Test
   void aLoginWaitsForATenantOrPasswordThatTheNodeHasYetToLearn() throws IOException {
     lagBehind(() -> put(tenant(3, "initech", HASH, 0)));
     assertThat(last(client, "AUTH initech pw", "CLIENT INFO")).contains(" user=initech ");
