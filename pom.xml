@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.pika</groupId>
   <artifactId>pika-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Pika Serverless</name>
   <description>A distributed, disk-based database that speaks the Redis protocol, rented out by the table.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.pika</groupId>
     <artifactId>pika-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>admin-cli</artifactId>
   <description>The command line, and the local cluster behind ./pika up.</description>
@@ -39,7 +39,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${pika.root}/target/dist/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
+              <overWriteIfNewer>true</overWriteIfNewer>
             </configuration>
           </execution>
           <execution>
@@ -55,7 +55,7 @@
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${pika.root}/target/dist/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
+              <overWriteIfNewer>true</overWriteIfNewer>
             </configuration>
           </execution>
         </executions>

@@ -60,15 +60,19 @@ unlock_build() {
   trap - EXIT INT TERM HUP
 }
 
+# Libraries that a changed pom no longer names must not stay on the class path. A test run fills lib/ too, but leaves no file "built".
+drop_outdated_libraries() {
+  if [ "$root/pom.xml" -nt "$dist/lib" ] || { [ -f "$dist/built" ] && changed_since_build pom.xml; }; then
+    rm -rf "$dist/lib" "$dist/built"
+  fi
+}
+
 build() {
   local log="$root/target/build.log" started=$SECONDS
   if [ -d "$dist/lib" ]; then say "building what has changed…"; else say "building (first time takes some minutes)…"; fi
   mkdir -p "$dist"
   stop_background_training
-  # Libraries that a changed pom no longer names must not stay on the class path.
-  if [ -f "$dist/built" ] && changed_since_build pom.xml; then
-    rm -rf "$dist/lib"
-  fi
+  drop_outdated_libraries
   : > "$dist/building" # the time of the start: what is edited meanwhile counts as newer
   note_unchecked
   if ! maven -q -T 2 -Dquick -Dmaven.test.skip=true -pl admin-cli -am package > "$log" 2>&1 < /dev/null; then

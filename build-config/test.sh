@@ -46,6 +46,7 @@ run_tests() {
   fi
   installed=$SECONDS
   add_tier_options
+  [ "$goal" = test ] || drop_outdated_libraries
   delete_from_targets surefire-reports failsafe-reports selected
   # The root pom skips the tests of the modules that are built only as dependencies, which lack this file.
   for module in ${selected[@]+"${selected[@]}"}; do mkdir -p "$root/$module/target" && : > "$root/$module/target/selected"; done
@@ -84,6 +85,7 @@ lint() {
   install_for_lint
   bash "$root/tests/apps/prepare.sh"
   discard_unchecked_classes
+  drop_outdated_libraries
   maven -q -T 2 -DskipTests package
   say "the static checks passed"
 }

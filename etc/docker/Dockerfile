@@ -1,5 +1,5 @@
 # One image for a standalone server, nodes, managers and the CLI. Build it in the root of a checkout:
-#   docker build -f etc/docker/Dockerfile -t pika:0.1.0-SNAPSHOT .
+#   docker build -f etc/docker/Dockerfile -t pika:0.4.0 .
 # After ./pika build, the option --build-context jars=target/dist saves compiling again.
 
 FROM node:22-slim AS node

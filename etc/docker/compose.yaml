@@ -4,7 +4,7 @@
 # Only tables with a password are served.
 
 x-pika: &pika
-  image: pika:0.1.0-SNAPSHOT
+  image: pika:0.4.0
   # The image is built locally; see the Dockerfile.
   pull_policy: never
   restart: unless-stopped

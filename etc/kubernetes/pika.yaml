@@ -58,7 +58,7 @@ spec:
       containers:
         - name: manager
           # Prefix it with your registry, or load it on every machine.
-          image: pika:0.1.0-SNAPSHOT
+          image: pika:0.4.0
           imagePullPolicy: IfNotPresent
           env:
             - name: POD
@@ -133,7 +133,7 @@ spec:
       containers:
         - name: node
           # Prefix it with your registry, or load it on every machine.
-          image: pika:0.1.0-SNAPSHOT
+          image: pika:0.4.0
           imagePullPolicy: IfNotPresent
           env:
             - name: POD

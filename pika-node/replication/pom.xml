@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.pika</groupId>
     <artifactId>node-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>node-replication</artifactId>
   <description>Replicated tables and raft tables.</description>

@@ -2,6 +2,6 @@ apiVersion: v2
 name: pika
 description: Pika Serverless, a Redis-compatible database with elastic compute
 type: application
-version: 0.1.0
-appVersion: 0.1.0-SNAPSHOT
+version: 0.4.0
+appVersion: 0.4.0
 kubeVersion: ">=1.29.0-0"

@@ -366,6 +366,19 @@ class LauncherTest {
     assertThat(lastMavenRun()).contains("-Dpika.seeds=2000");
   }
 
+  @Test
+  void aTestRunDropsTheLibrariesOfAnEarlierPom() throws Exception {
+    jdk("jdk-25", "25");
+    fakeRedis();
+    Path lib = Files.createDirectories(project.resolve("target/dist/lib"));
+    Path jar = Files.createFile(lib.resolve("netty-old.jar"));
+    pika(Map.of(), "test");
+    assertThat(jar).exists();
+    setTime(project.resolve("pom.xml"), Instant.now().plusSeconds(5));
+    pika(Map.of(), "test");
+    assertThat(jar).doesNotExist();
+  }
+
   private String lastMavenRun() throws IOException {
     return Files.readAllLines(project.resolve("maven.log")).getLast();
   }
