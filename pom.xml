@@ -79,7 +79,7 @@
     <micrometer.version>1.17.4</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <nimbus.version>11.39.1</nimbus.version>
-    <nullaway.version>0.14.4</nullaway.version>
+    <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.62.0</playwright.version>
     <!-- Tink needs runtime 4, which also runs the code that protoc 3.25 generates for gRPC, jetcd and us. -->

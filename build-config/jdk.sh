@@ -22,7 +22,7 @@ find_jdk() {
     [ ! -d "$candidate" ] || consider "$candidate"
   done
   # Homebrew does not link its JDKs into the PATH.
-  for brew in ${HOMEBREW_PREFIX:+"$HOMEBREW_PREFIX"} /opt/homebrew /usr/local /home/linuxbrew/.linuxbrew; do
+  for brew in ${HOMEBREW_PREFIX:+"$HOMEBREW_PREFIX"} /opt/homebrew /usr/local; do
     for keg in "$brew/opt/openjdk@$NEEDED_JDK" "$brew/opt/openjdk"; do
       [ -n "$java_home" ] || consider "$keg/libexec/openjdk.jdk/Contents/Home"
       [ -n "$java_home" ] || consider "$keg/libexec"
