@@ -3,7 +3,7 @@
 # The short tier needs no more than these. Redis and Valkey both ship bin/redis-server, so each has its own prefix.
 install_for_unit_tests() {
   apt_install redis-server redis-tools:redis-cli etcd-server:etcd
-  command -v minio >/dev/null || conda_install minio-server "$(tools_prefix)" minio "the S3 tests"
+  command -v minio >/dev/null || conda_install minio-server "$user_cache/tools" minio "the S3 tests"
   conda_install redis-server=8.8 "$root/target/tools/redis" redis-server "the tests that compare with Redis 8"
   conda_install valkey-server=9.1 "$root/target/tools/valkey" valkey-server "the tests that compare with Valkey"
 }
@@ -16,17 +16,15 @@ install_for_long_suites() {
   local browser=(chromium)
   ! { command -v chromium-browser || command -v google-chrome; } >/dev/null || browser=()
   apt_install python3-{redis,celery,rq,django-redis,flake8} ruby-sidekiq:sidekiq prometheus-redis-exporter faketime ${browser[@]+"${browser[@]}"}
-  conda_install kubernetes-server=1.34 "$(tools_prefix)-kubernetes" kube-apiserver "the Kubernetes tests"
-  conda_install kubernetes-helm=4 "$(tools_prefix)-kubernetes" helm "the Kubernetes tests"
+  conda_install kubernetes-server=1.34 "$user_cache/tools-kubernetes" kube-apiserver "the Kubernetes tests"
+  conda_install kubernetes-helm=4 "$user_cache/tools-kubernetes" helm "the Kubernetes tests"
 }
 
 install_for_pods() {
-  conda_install kubernetes-client=1.34 "$(tools_prefix)-kubernetes" kubectl "the tests on pods"
-  conda_install coredns "$(tools_prefix)-kubernetes" coredns "the tests on pods"
-  conda_install nodejs=22 "$(tools_prefix)-nodejs" node "the tests on pods"
+  conda_install kubernetes-client=1.34 "$user_cache/tools-kubernetes" kubectl "the tests on pods"
+  conda_install coredns "$user_cache/tools-kubernetes" coredns "the tests on pods"
+  conda_install nodejs=22 "$user_cache/tools-nodejs" node "the tests on pods"
 }
-
-tools_prefix() { printf '%s\n' "${XDG_CACHE_HOME:-${HOME-}/.cache}/pika/tools"; }
 
 is_installed() {
   local module=${1#python3-}
@@ -63,7 +61,7 @@ apt_install() {
 conda_install() {
   local package=$1 prefix=$2 program=$3 tests=$4 installer action=create
   [ ! -x "$prefix/bin/$program" ] || return 0
-  if ! installer=$(command -v micromamba || command -v mamba || command -v conda); then
+  if ! installer=$(conda_program); then
     say "$tests are skipped: installing $package from conda-forge needs micromamba, mamba or conda"
     return 0
   fi

@@ -75,6 +75,7 @@ add_tier_options() {
       own+=($selection -Dfailsafe.failIfNoSpecifiedTests=false) ;;
     all) own=() ;;
   esac
+  [ "$goal" != test ] || own+=(-DexcludedGroups=jars) # --quick builds none
   if [ "$tier" = all ]; then discard_unchecked_classes; else note_unchecked; fi
   options=(-Dsurefire.failIfNoSpecifiedTests=false ${own[@]+"${own[@]}"} ${options[@]+"${options[@]}"})
 }

@@ -26,6 +26,7 @@ import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
@@ -86,6 +87,7 @@ class DeploymentTest {
   }
 
   @Test
+  @Tag("jars")
   void nodeHasNativeTransportsForBothArchitectures() throws IOException {
     try (
         DirectoryStream<Path> jars = Files.newDirectoryStream(Sources.root().resolve("target/dist/lib"),
@@ -161,6 +163,7 @@ class DeploymentTest {
 
   /** Each is resolved with its own module's versions, and all share one directory. */
   @Test
+  @Tag("jars")
   void programsNameLibrariesThatAreBuiltWithThem() throws IOException {
     Path libraries = Sources.root().resolve("target/dist/lib");
     for (String program : List.of("pika-manager", "pika-node")) {
