@@ -8,7 +8,7 @@ import java.util.Arrays;
 public final class PatchedMain {
   private PatchedMain() {}
 
-  /** @param arguments the main class, and then its arguments */
+  /** Takes the main class, and then its arguments. */
   public static void main(String[] arguments) throws Throwable {
     Patches.apply();
     Class<?> program = Class.forName(arguments[0]);

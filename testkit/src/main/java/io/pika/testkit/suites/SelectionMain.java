@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class SelectionMain {
   private SelectionMain() {}
 
-  /** @param arguments the root, the seconds available, and this machine's time as a multiple of the table's */
+  /** Takes the root, the seconds available, and this machine's time as a multiple of the table's. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Path root = Path.of(arguments[0]);
     double slowness = Double.parseDouble(arguments[2]);
