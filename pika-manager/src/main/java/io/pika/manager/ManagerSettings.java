@@ -2,13 +2,13 @@ package io.pika.manager;
 
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.SettingsSpec;
-import io.pika.manager.etcd.EtcdCompactor;
+import io.pika.manager.control.provision.ProvisionerSettings;
+import io.pika.manager.control.usage.UsageSettings;
 import io.pika.manager.kubernetes.KubernetesSettings;
+import io.pika.manager.metadata.etcd.EtcdCompactor;
 import io.pika.manager.plan.serverless.WalMode;
-import io.pika.manager.provision.ProvisionerSettings;
 import io.pika.manager.rest.sso.OidcSettings;
 import io.pika.manager.state.table.ComputeClass;
-import io.pika.manager.usage.UsageSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
-import io.pika.manager.etcd.EtcdOptions;
+import io.pika.manager.metadata.etcd.EtcdOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package io.pika.manager.control;
 
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless.Phase;
+import io.pika.manager.control.provision.Provisioner;
 import io.pika.manager.plan.scaling.PoolDemand;
 import io.pika.manager.plan.serverless.RevisionPools;
 import io.pika.manager.plan.serverless.WakeQueue;
-import io.pika.manager.provision.Provisioner;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.Revisions;

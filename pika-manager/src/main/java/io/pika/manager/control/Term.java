@@ -3,12 +3,12 @@ package io.pika.manager.control;
 import io.pika.core.model.NodeRole;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.OrderAnswer;
-import io.pika.manager.encryption.Keyrings;
+import io.pika.manager.control.encryption.Keyrings;
+import io.pika.manager.control.usage.Metering;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Request;
-import io.pika.manager.usage.Metering;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

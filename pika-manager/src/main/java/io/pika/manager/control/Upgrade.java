@@ -2,13 +2,13 @@ package io.pika.manager.control;
 
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.rpc.HeartbeatRequest;
+import io.pika.manager.metadata.store.StateStore;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.Decider;
-import io.pika.manager.store.StateStore;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

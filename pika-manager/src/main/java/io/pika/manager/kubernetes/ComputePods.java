@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.pika.core.grpc.ComputeTicket;
-import io.pika.manager.provision.Provisioner;
+import io.pika.manager.control.provision.Provisioner;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.pika.core.grpc.ComputeTicket;
 import io.pika.core.rate.Backoff;
-import io.pika.manager.provision.Provisioner;
+import io.pika.manager.control.provision.Provisioner;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

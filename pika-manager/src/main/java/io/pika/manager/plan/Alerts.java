@@ -8,7 +8,7 @@ import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.rules.RaftTables;
 import io.pika.manager.state.table.TableRecord;
-import io.pika.manager.text.Plural;
+import io.pika.manager.state.text.Plural;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

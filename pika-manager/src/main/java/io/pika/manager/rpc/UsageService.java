@@ -8,7 +8,7 @@ import io.pika.core.rpc.UsageBatch;
 import io.pika.core.rpc.UsageGrpc;
 import io.pika.core.rpc.UsageReceipt;
 import io.pika.manager.control.Term;
-import io.pika.manager.usage.Metering;
+import io.pika.manager.control.usage.Metering;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -93,12 +93,12 @@ final class ControllerSimTest {
     io.pika.core.meta.Lease lease = other.grant(Duration.ofMinutes(1));
     var leadership = new io.pika.core.meta.Election(other, "e").campaign(lease,
         io.pika.core.bytes.Bytes.of("x"));
-    var states = new io.pika.manager.store.StateStore(other, leadership.guard());
+    var states = new io.pika.manager.metadata.store.StateStore(other, leadership.guard());
     states.load();
     lease.revoke();
     assertThatThrownBy(() -> states.commit(List.of(
         new io.pika.manager.state.Change.CountersPut(io.pika.manager.state.cluster.Counters.FIRST))))
-        .isInstanceOf(io.pika.manager.store.StateStore.Deposed.class);
+        .isInstanceOf(io.pika.manager.metadata.store.StateStore.Deposed.class);
     other.close();
   }
 

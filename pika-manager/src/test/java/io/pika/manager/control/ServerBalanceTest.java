@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.WalGroup;
+import io.pika.manager.monitoring.status.ServerlessAlerts;
+import io.pika.manager.monitoring.status.ServerlessStatus;
+import io.pika.manager.monitoring.status.WalGroupHealth;
 import io.pika.manager.plan.Alert;
 import io.pika.manager.state.request.Request;
-import io.pika.manager.status.ServerlessAlerts;
-import io.pika.manager.status.ServerlessStatus;
-import io.pika.manager.status.WalGroupHealth;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

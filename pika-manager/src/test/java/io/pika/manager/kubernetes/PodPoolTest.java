@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.pika.core.grpc.ComputeTicket;
-import io.pika.manager.provision.Provisioner;
+import io.pika.manager.control.provision.Provisioner;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

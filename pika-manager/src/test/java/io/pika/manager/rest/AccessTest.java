@@ -2,7 +2,8 @@ package io.pika.manager.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.manager.history.Recorder;
+import io.pika.manager.jobs.task.NodeChannels;
+import io.pika.manager.monitoring.history.Recorder;
 import io.pika.manager.rest.RestTestServer.Answer;
 import io.pika.manager.rest.access.Standby;
 import io.pika.manager.rest.http.Route;
@@ -10,7 +11,6 @@ import io.pika.manager.rest.http.Tokens;
 import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.access.TokenRecord;
-import io.pika.manager.task.NodeChannels;
 import io.pika.testkit.disk.FakeDisk;
 import java.io.InputStream;
 import java.net.URI;

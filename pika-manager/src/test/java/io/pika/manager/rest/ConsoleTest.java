@@ -2,10 +2,10 @@ package io.pika.manager.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.manager.history.Recorder;
+import io.pika.manager.jobs.task.NodeChannels;
+import io.pika.manager.monitoring.history.Recorder;
 import io.pika.manager.rest.RestTestServer.Answer;
 import io.pika.manager.rest.access.Standby;
-import io.pika.manager.task.NodeChannels;
 import io.pika.testkit.disk.FakeDisk;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.pika.core.tls.PemFiles;
 import io.pika.core.tls.ServerIdentity;
-import io.pika.manager.history.Recorder;
+import io.pika.manager.jobs.task.NodeChannels;
+import io.pika.manager.monitoring.history.Recorder;
 import io.pika.manager.rest.access.Standby;
 import io.pika.manager.rest.http.Entrance;
-import io.pika.manager.task.NodeChannels;
 import io.pika.testkit.disk.FakeDisk;
 import io.pika.testkit.tls.TestCertificate;
 import java.io.IOException;

@@ -20,7 +20,7 @@ import io.pika.core.rpc.HistoryProto.WindowRequest;
 import io.pika.core.rpc.TableDescriptor;
 import io.pika.core.rpc.TableHistoryGrpc;
 import io.pika.core.settings.HostPort;
-import io.pika.manager.task.Descriptors;
+import io.pika.manager.jobs.task.Descriptors;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -7,7 +7,7 @@ import io.pika.core.settings.ProcessArguments;
 import io.pika.core.settings.Settings;
 import io.pika.core.settings.SettingsSpec;
 import io.pika.manager.ManagerSettings;
-import io.pika.manager.provision.ProvisionerSettings;
+import io.pika.manager.control.provision.ProvisionerSettings;
 import io.pika.node.settings.NodeSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Maven enforces the order of the node's modules. These rules cover the inside of each one. */
+/** Maven enforces the order of the node's modules. These rules cover the inside of each one, and of the manager. */
 final class ModulesTest {
   private static final int MAX_LINES = 35_000;
   private static final Map<String, List<Source>> MODULES = Sources.all().stream().filter(Source::isMainJava)
@@ -26,6 +26,12 @@ final class ModulesTest {
       slices().matching("io.pika.node.(*)..").should().beFreeOfCycles().check(ALL
           .that(DescribedPredicate.describe(module, type -> packages.contains(type.getPackageName()))));
     });
+  }
+
+  @Test
+  void theManagerHasFewTopLevelPackagesAndNoCycleAmongThem() {
+    assertThat(ALL.getPackage("io.pika.manager").getSubpackages()).hasSizeLessThanOrEqualTo(10);
+    slices().matching("io.pika.manager.(*)..").should().beFreeOfCycles().check(ALL);
   }
 
   @Test

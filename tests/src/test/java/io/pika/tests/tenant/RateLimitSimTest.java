@@ -17,7 +17,7 @@ import io.pika.core.rpc.QuotaReport;
 import io.pika.core.rpc.UsageBatch;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
-import io.pika.manager.usage.QuotaShares;
+import io.pika.manager.control.usage.QuotaShares;
 import io.pika.node.quota.ConnectionMeter;
 import io.pika.node.quota.Meters;
 import io.pika.node.quota.UsageReporter;

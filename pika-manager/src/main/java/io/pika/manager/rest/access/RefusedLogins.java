@@ -2,7 +2,7 @@ package io.pika.manager.rest.access;
 
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.state.request.Request;
-import io.pika.manager.text.Plural;
+import io.pika.manager.state.text.Plural;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;

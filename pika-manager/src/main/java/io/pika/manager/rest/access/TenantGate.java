@@ -2,6 +2,7 @@ package io.pika.manager.rest.access;
 
 import io.grpc.StatusRuntimeException;
 import io.javalin.http.HandlerType;
+import io.pika.manager.jobs.task.NodeChannels;
 import io.pika.manager.rest.backup.BackupsApi;
 import io.pika.manager.rest.data.DataApi;
 import io.pika.manager.rest.http.ApiError;
@@ -9,7 +10,6 @@ import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.Route;
 import io.pika.manager.rest.http.TenantPermits;
 import io.pika.manager.state.rules.MemoryAdmission;
-import io.pika.manager.task.NodeChannels;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Set;

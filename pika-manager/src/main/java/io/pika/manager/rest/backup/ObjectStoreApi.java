@@ -2,15 +2,15 @@ package io.pika.manager.rest.backup;
 
 import io.grpc.StatusRuntimeException;
 import io.pika.core.model.FeatureLevel;
-import io.pika.manager.backup.StoreMarking;
 import io.pika.manager.control.Term;
+import io.pika.manager.jobs.backup.StoreMarking;
+import io.pika.manager.jobs.task.NodeChannels;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.Route;
 import io.pika.manager.rest.job.StateChanges;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.request.DeploymentRequest;
-import io.pika.manager.task.NodeChannels;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

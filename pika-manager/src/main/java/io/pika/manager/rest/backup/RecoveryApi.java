@@ -1,11 +1,12 @@
 package io.pika.manager.rest.backup;
 
-import io.pika.manager.branch.BranchTasks;
-import io.pika.manager.branch.Catalog;
-import io.pika.manager.branch.Catalog.Entry;
-import io.pika.manager.branch.Catalog.Status;
-import io.pika.manager.branch.StorageCalls;
 import io.pika.manager.control.Term;
+import io.pika.manager.jobs.branch.BranchTasks;
+import io.pika.manager.jobs.branch.Catalog;
+import io.pika.manager.jobs.branch.Catalog.Entry;
+import io.pika.manager.jobs.branch.Catalog.Status;
+import io.pika.manager.jobs.branch.StorageCalls;
+import io.pika.manager.jobs.task.NodeChannels;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.JsonFields;
@@ -17,7 +18,6 @@ import io.pika.manager.state.access.Role;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
-import io.pika.manager.task.NodeChannels;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.pika.manager.rest.backup;
 
 import io.pika.core.model.Tenant;
 import io.pika.core.model.TenantNames;
-import io.pika.manager.branch.BranchTasks;
-import io.pika.manager.branch.Catalog;
+import io.pika.manager.jobs.branch.BranchTasks;
+import io.pika.manager.jobs.branch.Catalog;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.job.StateChanges;

@@ -1,7 +1,7 @@
 package io.pika.manager.rest.backup;
 
 import io.pika.core.rpc.BackupProto.Backup;
-import io.pika.manager.backup.BackupCatalog;
+import io.pika.manager.jobs.backup.BackupCatalog;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.view.Views;
 import java.util.List;

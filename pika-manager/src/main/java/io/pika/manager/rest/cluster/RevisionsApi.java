@@ -1,6 +1,7 @@
 package io.pika.manager.rest.cluster;
 
 import io.pika.manager.control.ServerlessControl;
+import io.pika.manager.monitoring.status.RolloutStatus;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.JsonFields;
 import io.pika.manager.rest.http.Route;
@@ -11,7 +12,6 @@ import io.pika.manager.state.access.Role;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.cluster.Rollout;
 import io.pika.manager.state.request.DeploymentRequest;
-import io.pika.manager.status.RolloutStatus;
 import java.util.List;
 import java.util.Objects;
 import tools.jackson.databind.node.ArrayNode;

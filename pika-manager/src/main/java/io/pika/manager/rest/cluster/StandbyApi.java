@@ -2,14 +2,14 @@ package io.pika.manager.rest.cluster;
 
 import io.pika.core.model.RegionRole;
 import io.pika.core.model.RegionRole.Kind;
+import io.pika.manager.jobs.standby.StandbyRounds;
+import io.pika.manager.jobs.standby.StandbyStatus;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.JsonFields;
 import io.pika.manager.rest.http.Route;
 import io.pika.manager.rest.job.StateChanges;
 import io.pika.manager.rest.view.Views;
-import io.pika.manager.standby.StandbyRounds;
-import io.pika.manager.standby.StandbyStatus;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.request.DeploymentRequest;
 import java.time.Duration;

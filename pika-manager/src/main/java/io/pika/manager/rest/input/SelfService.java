@@ -6,7 +6,7 @@ import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Caller;
 import io.pika.manager.state.access.TenantBounds;
 import io.pika.manager.state.request.Request;
-import io.pika.manager.text.Plural;
+import io.pika.manager.state.text.Plural;
 import java.time.Duration;
 import java.util.Map;
 

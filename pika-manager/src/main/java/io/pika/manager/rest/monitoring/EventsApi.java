@@ -1,7 +1,7 @@
 package io.pika.manager.rest.monitoring;
 
 import io.pika.manager.control.Term;
-import io.pika.manager.history.Occurrence;
+import io.pika.manager.monitoring.history.Occurrence;
 import io.pika.manager.rest.cluster.ClusterApi;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;

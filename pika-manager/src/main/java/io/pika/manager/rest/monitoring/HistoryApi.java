@@ -1,11 +1,11 @@
 package io.pika.manager.rest.monitoring;
 
-import io.pika.manager.history.AlertBook;
-import io.pika.manager.history.History;
-import io.pika.manager.history.Occurrence;
-import io.pika.manager.history.Recorder;
-import io.pika.manager.history.Series;
-import io.pika.manager.history.Subject;
+import io.pika.manager.monitoring.history.AlertBook;
+import io.pika.manager.monitoring.history.History;
+import io.pika.manager.monitoring.history.Occurrence;
+import io.pika.manager.monitoring.history.Recorder;
+import io.pika.manager.monitoring.history.Series;
+import io.pika.manager.monitoring.history.Subject;
 import io.pika.manager.plan.Alert;
 import io.pika.manager.rest.body.ClusterBody;
 import io.pika.manager.rest.http.ApiError;

@@ -1,14 +1,14 @@
 package io.pika.manager.rest.monitoring;
 
 import io.pika.manager.control.Term;
-import io.pika.manager.history.Occurrence;
+import io.pika.manager.monitoring.history.Occurrence;
+import io.pika.manager.monitoring.status.Backlog;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.view.CallerViews;
 import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.table.TableRecord;
-import io.pika.manager.status.Backlog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

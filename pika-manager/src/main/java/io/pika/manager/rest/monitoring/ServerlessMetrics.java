@@ -6,14 +6,14 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.rpc.Restrictions;
 import io.pika.core.rpc.TieringStatus;
+import io.pika.manager.monitoring.status.PoolStatus;
+import io.pika.manager.monitoring.status.RolloutStatus;
+import io.pika.manager.monitoring.status.ServerlessStatus;
+import io.pika.manager.monitoring.status.StorageHealth;
+import io.pika.manager.monitoring.status.Tiering;
+import io.pika.manager.monitoring.status.WalGroupHealth;
 import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.cluster.Rollout;
-import io.pika.manager.status.PoolStatus;
-import io.pika.manager.status.RolloutStatus;
-import io.pika.manager.status.ServerlessStatus;
-import io.pika.manager.status.StorageHealth;
-import io.pika.manager.status.Tiering;
-import io.pika.manager.status.WalGroupHealth;
 
 /** One {@link ServerlessStatus} and the exceeded quotas as Prometheus text. No label names a node or table, so the number of series is fixed. */
 final class ServerlessMetrics {

@@ -1,6 +1,6 @@
 package io.pika.manager.rest.monitoring;
 
-import io.pika.manager.history.Occurrence;
+import io.pika.manager.monitoring.history.Occurrence;
 import io.pika.manager.rest.view.CallerViews;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -26,7 +26,7 @@ import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.Move;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
-import io.pika.manager.text.Plural;
+import io.pika.manager.state.text.Plural;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
-import io.pika.manager.text.Plural;
+import io.pika.manager.state.text.Plural;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.pika.manager.rest.serverless;
 
 import io.pika.core.model.ComputeSize;
 import io.pika.core.model.Scaling;
+import io.pika.manager.jobs.scaling.CapacityReports;
 import io.pika.manager.plan.scaling.ComputeLoad;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
@@ -11,7 +12,6 @@ import io.pika.manager.rest.input.Lookup;
 import io.pika.manager.rest.input.SelfService;
 import io.pika.manager.rest.input.SizeField;
 import io.pika.manager.rest.job.StateChanges;
-import io.pika.manager.scaling.CapacityReports;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.access.TenantBounds;
 import io.pika.manager.state.request.Request;

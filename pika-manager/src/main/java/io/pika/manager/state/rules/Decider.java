@@ -31,7 +31,7 @@ import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.Names;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableRecord;
-import io.pika.manager.text.Plural;
+import io.pika.manager.state.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,3 +1,0 @@
-/** The metadata store on etcd. */
-@org.jspecify.annotations.NullMarked
-package io.pika.manager.etcd;

@@ -1,5 +1,0 @@
-/** Feeds the autoscaler with load samples and submits its decisions. */
-@NullMarked
-package io.pika.manager.scaling;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,3 +1,0 @@
-/** Background work for tenants. */
-@org.jspecify.annotations.NullMarked
-package io.pika.manager.tenant;
