@@ -10,6 +10,7 @@ import io.pika.core.rpc.ComputeReport;
 import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.request.LayoutStep;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import java.util.Map;
@@ -72,7 +73,7 @@ public final class ComputeReports {
       case COMPUTE_RELEASED -> advance(report, new Activation(Phase.SUSPENDED, "", report.getKeys(),
           Bytes.of(report.getIdleWaits().toByteArray()), report.getNextExpiryMs()));
       case COMPUTE_FAILED ->
-        new Request.EndActivation(table.id(), report.getEpoch(), pool.get(), error(report));
+        new PlacementRequest.EndActivation(table.id(), report.getEpoch(), pool.get(), error(report));
       case COMPUTE_PREPARED -> prepared(table, report.getNodeId());
       case COMPUTE_FOLLOWING, COMPUTE_UNSPECIFIED, UNRECOGNIZED -> null;
     };
@@ -83,7 +84,8 @@ public final class ComputeReports {
       case COMPUTE_FOLLOWING -> following(table, report);
       case COMPUTE_PREPARED -> prepared(table, report.getNodeId());
       case COMPUTE_FAILED ->
-        new Request.ChangeLayout(table.id(), new LayoutStep.Unassign(report.getNodeId(), error(report)));
+        new PlacementRequest.ChangeLayout(table.id(),
+            new LayoutStep.Unassign(report.getNodeId(), error(report)));
       case COMPUTE_SERVING, COMPUTE_WAKE_ERROR, COMPUTE_IDLE, COMPUTE_RELEASED, COMPUTE_UNSPECIFIED,
           UNRECOGNIZED ->
         null;
@@ -94,7 +96,8 @@ public final class ComputeReports {
     boolean isDone = report.getEvent() == ComputeEvent.COMPUTE_RELEASED
         || report.getEvent() == ComputeEvent.COMPUTE_FAILED;
     return isDone
-        ? new Request.ChangeLayout(table.id(), new LayoutStep.Unassign(report.getNodeId(), report.getError()))
+        ? new PlacementRequest.ChangeLayout(table.id(),
+            new LayoutStep.Unassign(report.getNodeId(), report.getError()))
         : null;
   }
 
@@ -104,7 +107,8 @@ public final class ComputeReports {
         (_, last) -> new Progress(report.getLagBytes(), report.getLagMs(), report.getReads(),
             last != null && last.reads == report.getReads() ? last.readAtMs : nowMs.getAsLong()));
     if (table.layout().reader(node).filter(reader -> reader.ready() != report.getReady()).isPresent()) {
-      return new Request.ChangeLayout(table.id(), new LayoutStep.SetReaderReady(node, report.getReady()));
+      return new PlacementRequest.ChangeLayout(table.id(),
+          new LayoutStep.SetReaderReady(node, report.getReady()));
     }
     return null;
   }
@@ -112,7 +116,7 @@ public final class ComputeReports {
   private static @Nullable Request prepared(TableRecord table, int node) {
     Handover handover = table.layout().handover();
     return handover != null && handover.awaited().contains(node)
-        ? new Request.ChangeLayout(table.id(), new LayoutStep.Prepared(handover.id(), node))
+        ? new PlacementRequest.ChangeLayout(table.id(), new LayoutStep.Prepared(handover.id(), node))
         : null;
   }
 
@@ -137,7 +141,7 @@ public final class ComputeReports {
   }
 
   private static Request advance(ComputeReport report, Activation reached) {
-    return new Request.AdvanceActivation(report.getTable(), report.getEpoch(), reached);
+    return new PlacementRequest.AdvanceActivation(report.getTable(), report.getEpoch(), reached);
   }
 
   private static String error(ComputeReport report) {

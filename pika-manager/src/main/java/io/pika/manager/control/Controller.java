@@ -18,8 +18,11 @@ import io.pika.manager.state.Draft;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
+import io.pika.manager.state.request.LeadershipRequest;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.rules.Decider;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableRecord;
@@ -132,7 +135,7 @@ public final class Controller {
   }
 
   /** What an order would be answered with now; nothing is changed. Any thread may ask. */
-  public Decision tryOut(Request.Order order) {
+  public Decision tryOut(JobRequest order) {
     return decide(new Draft(state), order);
   }
 
@@ -180,7 +183,7 @@ public final class Controller {
   }
 
   /** What would be done first for a table that is to have another number of copies. */
-  public List<Request.Reshaped> reshaping(TableRecord wanted) {
+  public List<Step.Reshaped> reshaping(TableRecord wanted) {
     return Planner.preview(state, nodes.reports().now(), rules, wanted);
   }
 
@@ -325,7 +328,8 @@ public final class Controller {
     failover = outcome;
     nodes.reports().fence(outcome.unfenced(), state.counters().topologyVersion());
     List<Submission> steps = outcome.steps().stream()
-        .filter(step -> !(step instanceof Request.Depose depose) || nodes.reports().endLease(depose.node()))
+        .filter(step -> !(step instanceof LeadershipRequest.Depose depose)
+            || nodes.reports().endLease(depose.node()))
         .map(step -> new Submission(step, new CompletableFuture<>())).toList();
     boolean changed = carryOut(steps);
     outcome.asks().forEach(nodes.orders()::ask);

@@ -11,6 +11,7 @@ import io.pika.manager.plan.serverless.UnsettledTables;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.request.LayoutStep;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import java.util.Arrays;
@@ -78,7 +79,7 @@ public final class LayoutControl {
 
   /** Thread-safe. */
   void noteFailure(Request request) {
-    if (request instanceof Request.ChangeLayout(int table, LayoutStep.Unassign(int node, String error))
+    if (request instanceof PlacementRequest.ChangeLayout(int table, LayoutStep.Unassign(int node, String error))
         && !error.isEmpty()) {
       String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
       errors.put(table, shortened);

@@ -10,8 +10,9 @@ import io.pika.core.rpc.SlotsAsked;
 import io.pika.manager.plan.Ballot;
 import io.pika.manager.plan.Failover.Asked;
 import io.pika.manager.plan.HandOver;
+import io.pika.manager.state.request.LeadershipRequest;
+import io.pika.manager.state.request.LeadershipRequest.SlotSpan;
 import io.pika.manager.state.request.Request;
-import io.pika.manager.state.request.Request.SlotSpan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -191,7 +192,8 @@ public final class NodeOrders implements Ballot {
    *
    * @return what is to be decided now, at once: nobody serves these slots; null: nothing was let go of, or it was no such answer
    */
-  public synchronized Request.@Nullable HandOver handedOver(int node, long process, OrderAnswer answer) {
+  public synchronized LeadershipRequest.@Nullable HandOver handedOver(int node, long process,
+      OrderAnswer answer) {
     Attendant attendant = attendants.get(node);
     if (attendant == null || attendant.unanswered == null || attendant.process != process
         || attendant.unanswered.getId() != answer.getId() || attendant.handOver == null) {
@@ -215,7 +217,7 @@ public final class NodeOrders implements Ballot {
     }
     return letGo.isEmpty()
         ? null
-        : new Request.HandOver(asked.table(), letGo, asked.epoch(), asked.leader(), asked.heir());
+        : new LeadershipRequest.HandOver(asked.table(), letGo, asked.epoch(), asked.leader(), asked.heir());
   }
 
   /** Asks a node something that changes nothing, and waits for the answer; null: there is none in time. */

@@ -11,6 +11,7 @@ import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.Revisions;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.cluster.Rollout;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayDeque;
@@ -164,7 +165,7 @@ final class PoolSizer {
       String revision = Revisions.of(Objects.requireNonNull(state.node(id)));
       if ((crowded || recent.allowsShrink(nowMs.getAsLong()) || !reachable.contains(revision))
           && running.merge(revision, -1, Integer::sum) >= target.getOrDefault(revision, 0)) {
-        removals.add(new Request.RemoveCompute(id));
+        removals.add(new PlacementRequest.RemoveCompute(id));
       }
     }
     return removals;

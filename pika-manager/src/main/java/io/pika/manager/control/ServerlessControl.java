@@ -27,8 +27,11 @@ import io.pika.manager.state.ComputeClasses;
 import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.request.JobRequest;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
@@ -139,8 +142,8 @@ public final class ServerlessControl {
   }
 
   /** Also counts the table as waiting for a compute node. */
-  public Request.WakeTable wakeRequest(int table) {
-    return new Request.WakeTable(table, sizer.requested(table, compute.pool()), sizer.shortage());
+  public ServerlessRequest.WakeTable wakeRequest(int table) {
+    return new ServerlessRequest.WakeTable(table, sizer.requested(table, compute.pool()), sizer.shortage());
   }
 
   /** Whether a wake that found the pool empty is worth repeating. */
@@ -206,7 +209,7 @@ public final class ServerlessControl {
     if (request instanceof Request.Recorded recorded) {
       return quorumRefusal(recorded.request());
     }
-    if (!(request instanceof Request.RemoveNode remove) || remove.loss() == Request.Loss.ACCEPTED) {
+    if (!(request instanceof JobRequest.RemoveNode remove) || remove.loss() == Request.Loss.ACCEPTED) {
       return Optional.empty();
     }
     return wal.dependingOn(remove.node()).map(group -> Refusal.conflict("wal_quorum",
@@ -239,13 +242,13 @@ public final class ServerlessControl {
     if (shortfall > 0) {
       state.nodes().stream().filter(node -> node.isShared() && state.tenantsOfCompute(node.id()) == 0)
           .limit(shortfall)
-          .forEach(node -> steps.add(new Request.RemoveCompute(node.id())));
+          .forEach(node -> steps.add(new PlacementRequest.RemoveCompute(node.id())));
     }
     for (IdleTenants.Holder holder : idleTenants.choose(shortfall - steps.size())) {
       LOG.info("the compute pool is full; suspending {}, idle for {} s",
           holder.tables().stream().map(TableRecord::name).toList(), holder.idleMs() / 1000);
       evictions.increment();
-      holder.tables().forEach(table -> steps.add(new Request.SuspendTable(table.id())));
+      holder.tables().forEach(table -> steps.add(new ServerlessRequest.SuspendTable(table.id())));
     }
     return steps;
   }
@@ -261,9 +264,9 @@ public final class ServerlessControl {
   }
 
   private void log(Request step) {
-    if (step instanceof Request.RemoveCompute remove) {
+    if (step instanceof PlacementRequest.RemoveCompute remove) {
       log("removing", remove.node());
-    } else if (step instanceof Request.EndActivation end) {
+    } else if (step instanceof PlacementRequest.EndActivation end) {
       TableRecord table = requireNonNull(state.table(end.table()));
       table.ranges().stream().filter(range -> range.epoch() == end.epoch())
           .forEach(range -> log("taking table " + table.name() + " from", range.leader()));

@@ -8,6 +8,7 @@ import io.pika.manager.control.usage.Metering;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.LeadershipRequest;
 import io.pika.manager.state.request.Request;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +61,7 @@ public record Term(ClusterState state, Controller controller, TopologyFeed feed,
   }
 
   public void answered(int node, long process, OrderAnswer answer) {
-    Request.HandOver handedOver = orders.handedOver(node, process, answer);
+    LeadershipRequest.HandOver handedOver = orders.handedOver(node, process, answer);
     if (handedOver != null) {
       controller.submit(handedOver);
     } else if (orders.answered(node, process, answer)) {

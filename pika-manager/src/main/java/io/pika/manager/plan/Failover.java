@@ -5,6 +5,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Ballot.Answer;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.request.LeadershipRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.Elections;
 import io.pika.manager.state.table.PreviousConfiguration;
@@ -116,7 +117,8 @@ public final class Failover {
         if (table != null && table.ranges().stream().anyMatch(range -> range.leader() == node.id()
             && range.epoch() + 1 == letGo.epoch() && range.from() <= letGo.to() && letGo.from() <= range.to()
             && !Elections.isContested(state, range))) {
-          steps.add(new Request.Vacate(table.id(), List.of(new Request.SlotSpan(letGo.from(), letGo.to())),
+          steps.add(new LeadershipRequest.Vacate(table.id(),
+              List.of(new LeadershipRequest.SlotSpan(letGo.from(), letGo.to())),
               letGo.epoch(), new Request.Voter(node.id(), node.startedAtMs())));
         }
       }
@@ -147,7 +149,7 @@ public final class Failover {
     for (int node : lost) {
       NodeRecord known = state.node(node);
       if (known != null) {
-        steps.add(new Request.Depose(node, known.startedAtMs()));
+        steps.add(new LeadershipRequest.Depose(node, known.startedAtMs()));
       }
     }
     return null;
@@ -177,7 +179,7 @@ public final class Failover {
   }
 
   private void elect(TableRecord table) {
-    List<Request.Elected> elected = new ArrayList<>();
+    List<LeadershipRequest.Elected> elected = new ArrayList<>();
     for (SlotRange range : table.ranges()) {
       if (Elections.isContested(state, range)) {
         ask(table, range);
@@ -185,7 +187,7 @@ public final class Failover {
       }
     }
     if (!elected.isEmpty()) {
-      steps.add(new Request.Elect(table.id(), elected));
+      steps.add(new LeadershipRequest.Elect(table.id(), elected));
     }
   }
 
@@ -211,7 +213,7 @@ public final class Failover {
     }
   }
 
-  private void elect(TableRecord table, SlotRange range, List<Request.Elected> elected) {
+  private void elect(TableRecord table, SlotRange range, List<LeadershipRequest.Elected> elected) {
     int from = range.from();
     Verdict before = verdict(table, range, from);
     for (int slot = range.from() + 1; slot <= range.to() + 1; slot++) {
@@ -221,7 +223,8 @@ public final class Failover {
       }
       switch (before) {
         case Verdict.Leads leads -> elected
-            .add(new Request.Elected(from, slot - 1, range.epoch() + 1, leads.node(), leads.voters()));
+            .add(new LeadershipRequest.Elected(from, slot - 1, range.epoch() + 1, leads.node(),
+                leads.voters()));
         case Verdict.Waits waits -> stuck.add(new Stuck(table.id(), from, slot - 1, waits.why()));
       }
       from = slot;

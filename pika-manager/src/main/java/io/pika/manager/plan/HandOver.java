@@ -1,6 +1,6 @@
 package io.pika.manager.plan;
 
-import io.pika.manager.state.request.Request.SlotSpan;
+import io.pika.manager.state.request.LeadershipRequest.SlotSpan;
 import io.pika.manager.state.request.Request.Voter;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,6 +8,7 @@ import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.job.Move;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.rules.Elections;
 import io.pika.manager.state.table.TableRecord;
 import java.util.List;
@@ -64,7 +65,7 @@ final class MergePlanner {
       List<Move> moves = Moves.chosen(table, slot -> slot == merge.source(), 0, target.leader());
       return step(moves.equals(job.moves())
           ? end("the ranges could not get the same leader")
-          : new Request.MoreMoves(job.id(), moves));
+          : new Step.MoreMoves(job.id(), moves));
     }
     return ask(target, said -> {
       if (said.failed()) {
@@ -104,10 +105,10 @@ final class MergePlanner {
   }
 
   private Request advance(RangeChange.Phase next) {
-    return new Request.AdvanceMerge(job.id(), table.changedVersion(), next);
+    return new Step.AdvanceMerge(job.id(), table.changedVersion(), next);
   }
 
   private Request end(String error) {
-    return new Request.EndRangeChange(job.id(), table.changedVersion(), error);
+    return new Step.EndRangeChange(job.id(), table.changedVersion(), error);
   }
 }

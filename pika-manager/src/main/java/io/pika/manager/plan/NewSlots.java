@@ -6,6 +6,7 @@ import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.rules.Elections;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
@@ -58,8 +59,8 @@ final class NewSlots {
   private Outcome plan() {
     if (table.coming() == 0 && (table.slots() >= job.cursor() || job.status() == JobStatus.CANCELLING)) {
       return new Outcome(table.keyRanges() == null
-          ? new Request.EndDoubling(job.id())
-          : new Request.EndRangeChange(job.id(), table.changedVersion(), ""), List.of(), null);
+          ? new Step.EndDoubling(job.id())
+          : new Step.EndRangeChange(job.id(), table.changedVersion(), ""), List.of(), null);
     }
     if (table.coming() == 0 && job.status() == JobStatus.PAUSED) {
       return new Outcome(null, List.of(), null);
@@ -74,11 +75,11 @@ final class NewSlots {
     }
     Request step = null;
     if (ready) {
-      List<Request.Cut> origins = ranges.stream()
-          .map(range -> new Request.Cut(range, process(range.leader()), lacking(range))).toList();
+      List<Step.Cut> origins = ranges.stream()
+          .map(range -> new Step.Cut(range, process(range.leader()), lacking(range))).toList();
       step = table.coming() == 0
-          ? new Request.CloseSlots(job.id(), origins)
-          : new Request.AddSlots(job.id(), origins);
+          ? new Step.CloseSlots(job.id(), origins)
+          : new Step.AddSlots(job.id(), origins);
     }
     return new Outcome(step, List.copyOf(wanted), step != null || waits.isEmpty() ? null : waiting(ranges));
   }

@@ -8,6 +8,8 @@ import io.pika.manager.plan.serverless.NodeStatus;
 import io.pika.manager.plan.serverless.WalPlanner;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.request.LeadershipRequest;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.Elections;
 import io.pika.manager.state.table.PreviousConfiguration;
@@ -67,7 +69,7 @@ public final class NodeLifecycle {
         .flatMap(node -> state.tablesOfCompute(node.id()).stream()
             .filter(table -> table.rangeOf(node.id()).isPresent() && table.layout().handover() == null))
         .filter(this::mustSuspend)
-        .<Request>map(table -> new Request.AdvanceActivation(table.id(), table.epoch(),
+        .<Request>map(table -> new PlacementRequest.AdvanceActivation(table.id(), table.epoch(),
             Serverless.Activation.of(Serverless.Phase.SUSPENDING, 0)))
         .toList();
   }
@@ -108,7 +110,7 @@ public final class NodeLifecycle {
         .filter(node -> isStopping(leader.id()) || observations.status(node).hasWorkingDisk())
         .min(Comparator.comparingLong(state::slotsLed)).map(state::node)
         .map(transferee -> new HandOver(group.table.id(),
-            List.of(new Request.SlotSpan(range.from(), range.to())),
+            List.of(new LeadershipRequest.SlotSpan(range.from(), range.to())),
             range.epoch() + 1, process(leader), process(transferee)));
   }
 

@@ -1,7 +1,7 @@
 package io.pika.manager.plan;
 
 import io.pika.core.model.SlotRange;
-import io.pika.manager.state.request.Request.SlotSpan;
+import io.pika.manager.state.request.LeadershipRequest.SlotSpan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -16,6 +16,7 @@ import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.job.Move;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
@@ -145,7 +146,7 @@ public final class Planner {
   }
 
   /** What would be done first for a table that is to have another number of copies. */
-  public static List<Request.Reshaped> preview(StateView state, Observations observations, Rules rules,
+  public static List<Step.Reshaped> preview(StateView state, Observations observations, Rules rules,
       TableRecord wanted) {
     return Reshape.preview(state, observations, new Planner(state, observations, rules).candidates(), wanted);
   }
@@ -166,7 +167,7 @@ public final class Planner {
           range.replicas().forEach(node -> plannedReplicas.merge(node, (long) range.slots(), Long::sum));
         }
       });
-      steps.add(new Request.PlaceTable(job.id(), ranges));
+      steps.add(new Step.PlaceTable(job.id(), ranges));
     }
   }
 
@@ -190,7 +191,7 @@ public final class Planner {
     });
     List<Integer> late = leaders.stream().filter(leader -> !hasApplied(leader, job.version())).toList();
     if (late.isEmpty()) {
-      steps.add(new Request.MakeReady(job.id()));
+      steps.add(new Step.MakeReady(job.id()));
       return;
     }
     List<Integer> lost = late.stream().filter(replaceable::contains).filter(this::isLost).toList();
@@ -200,7 +201,7 @@ public final class Planner {
       for (int node : lost) {
         ranges = Placement.replace(ranges, node, candidates);
       }
-      steps.add(new Request.PlaceTable(job.id(), ranges));
+      steps.add(new Step.PlaceTable(job.id(), ranges));
     } else {
       waitFor(job, late, "to load the table");
     }
@@ -215,7 +216,7 @@ public final class Planner {
   private void announce(JobRecord job) {
     List<Integer> late = nodes.stream().filter(node -> hasYetToLearn(node, job)).map(NodeRecord::id).toList();
     if (late.isEmpty()) {
-      steps.add(new Request.FinishJob(job.id()));
+      steps.add(new Step.FinishJob(job.id()));
     } else {
       waitFor(job, late, "to apply the change");
     }
@@ -244,7 +245,7 @@ public final class Planner {
   private void purge(JobRecord job, Predicate<NodeRecord> isLate) {
     List<Integer> late = nodes.stream().filter(isLate).map(NodeRecord::id).toList();
     if (late.isEmpty()) {
-      steps.add(new Request.RemoveTable(job.id()));
+      steps.add(new Step.RemoveTable(job.id()));
     } else {
       boolean dead = late.stream().anyMatch(node -> observations.of(node).health() == Health.DEAD);
       waitFor(job, late, "to delete its data" + (dead ? "; remove the node if it is permanently lost" : ""));
@@ -257,14 +258,14 @@ public final class Planner {
       return;
     }
     if (state.slotsLed(job.subject()) == 0) {
-      steps.add(new Request.ForgetNode(job.id()));
+      steps.add(new Step.ForgetNode(job.id()));
       return;
     }
     if (candidates().isEmpty()) {
       waiting.put(job.id(), "waiting for a live node to take over the slots of node " + job.subject());
       return;
     }
-    List<Request.Placed> moves = new ArrayList<>();
+    List<Step.Placed> moves = new ArrayList<>();
     int cursor = job.cursor();
     for (TableRecord table : tables.after(cursor)) {
       if (table.ranges().stream().anyMatch(range -> range.leader() == job.subject())) {
@@ -276,14 +277,14 @@ public final class Planner {
         List<SlotRange> ranges = Placement.replace(alone(table), job.subject(), swept);
         ranges.stream().filter(range -> !table.ranges().contains(range))
             .forEach(range -> plannedSlots.merge(range.leader(), (long) range.slots(), Long::sum));
-        moves.add(new Request.Placed(table.id(), table.ranges(), ranges));
+        moves.add(new Step.Placed(table.id(), table.ranges(), ranges));
       }
       cursor = table.id();
       if (moves.size() == MOVES_A_STEP) {
         break;
       }
     }
-    steps.add(new Request.ReplaceRanges(job.id(), moves, cursor));
+    steps.add(new Step.ReplaceRanges(job.id(), moves, cursor));
   }
 
   private void reshape(JobRecord job) {
@@ -292,7 +293,7 @@ public final class Planner {
       return;
     }
     if (reshape(job, table)) {
-      steps.add(new Request.EndReshape(job.id()));
+      steps.add(new Step.EndReshape(job.id()));
     }
   }
 
@@ -320,7 +321,7 @@ public final class Planner {
       }
     }
     if (busy == 0) {
-      steps.add(new Request.EndEvacuation(job.id()));
+      steps.add(new Step.EndEvacuation(job.id()));
     }
   }
 
@@ -408,7 +409,7 @@ public final class Planner {
   private void restart(JobRecord job, Collection<JobRecord> jobs, Tables tables) {
     NodeRecord node = state.node(job.subject());
     if (node == null || job.status() == JobStatus.CANCELLING) {
-      steps.add(new Request.EndMoves(job.id(), node == null ? "the node was removed" : ""));
+      steps.add(new Step.EndMoves(job.id(), node == null ? "the node was removed" : ""));
       return;
     }
     Observed observed = observations.of(node.id());
@@ -425,7 +426,7 @@ public final class Planner {
     } else if (observed.isAlive() && degraded.isPresent()) {
       waiting.put(job.id(), "waiting for WAL group " + degraded.get().id() + " to be healthy");
     } else if (isNew && observed.serves()) {
-      steps.add(new Request.NodeIsBack(job.id()));
+      steps.add(new Step.NodeIsBack(job.id()));
     } else {
       waiting.put(job.id(), "waiting for node " + node.id() + " to come back"
           + (observed.isAlive() ? "" : ", no heartbeat for " + observed.silentMs() / 1000 + " s"));
@@ -449,7 +450,7 @@ public final class Planner {
     List<Move> more = Restarting.away(tables.after(-1), observations, job.subject());
     if (!more.isEmpty()) {
       // Those before are kept as far as there is room: they are what the node gets back.
-      steps.add(new Request.MoreMoves(job.id(),
+      steps.add(new Step.MoreMoves(job.id(),
           Stream.concat(more.stream(), job.moves().stream()).limit(JobRecord.MOST_MOVES).toList()));
     }
     return more.isEmpty();
@@ -463,7 +464,7 @@ public final class Planner {
       return;
     }
     if (!drains || isEmpty) {
-      steps.add(new Request.EndMoves(job.id(), drains ? "" : leftOver));
+      steps.add(new Step.EndMoves(job.id(), drains ? "" : leftOver));
       return;
     }
     if (job.status() == JobStatus.PAUSED) {
@@ -474,7 +475,7 @@ public final class Planner {
       waiting.put(job.id(),
           "waiting for more nodes: the remaining nodes already have replicas of these slots");
     } else {
-      steps.add(new Request.MoreMoves(job.id(), moves));
+      steps.add(new Step.MoreMoves(job.id(), moves));
     }
   }
 

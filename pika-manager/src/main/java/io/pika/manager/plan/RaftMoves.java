@@ -5,7 +5,7 @@ import io.pika.core.model.RaftPlacement;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Placement.Candidate;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 final class RaftMoves {
   private RaftMoves() {}
 
-  static Request.Reshaped begin(SlotRange range, List<Integer> members) {
-    return new Request.Reshaped(range, range.with(range.asRaft().movingTo(RaftGroup.of(members))));
+  static Step.Reshaped begin(SlotRange range, List<Integer> members) {
+    return new Step.Reshaped(range, range.with(range.asRaft().movingTo(RaftGroup.of(members))));
   }
 
   /** What the range's move waits for; empty if there is none. */
@@ -36,11 +36,11 @@ final class RaftMoves {
         .map(node -> "node " + node + " to release " + Settlement.slots(range));
   }
 
-  static List<Request.Reshaped> reshape(StateView state, Observations observations,
+  static List<Step.Reshaped> reshape(StateView state, Observations observations,
       List<Candidate> candidates, TableRecord table, Collection<String> waits) {
     RaftSets sets = new RaftSets(state.replicatedTables());
     int size = table.replication().replicas();
-    List<Request.Reshaped> changes = new ArrayList<>();
+    List<Step.Reshaped> changes = new ArrayList<>();
     for (SlotRange range : table.ranges()) {
       RaftPlacement raft = range.asRaft();
       List<Integer> kept = raft.group().members().stream()

@@ -6,7 +6,9 @@ import io.pika.core.model.RaftPlacement;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.request.LeadershipRequest;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.rules.RaftTables;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
@@ -35,11 +37,11 @@ final class RaftPlanner {
   List<Request> plan() {
     List<Request> steps = new ArrayList<>();
     for (TableRecord table : RaftTables.all(state)) {
-      List<Request.Reshaped> changes = table.ranges().stream()
-          .map(range -> new Request.Reshaped(range, withLeader(next(range))))
+      List<Step.Reshaped> changes = table.ranges().stream()
+          .map(range -> new Step.Reshaped(range, withLeader(next(range))))
           .filter(change -> !change.after().equals(change.before())).toList();
       if (!changes.isEmpty()) {
-        steps.add(new Request.ChangeRaftRanges(table.id(), changes));
+        steps.add(new LeadershipRequest.ChangeRaftRanges(table.id(), changes));
       }
     }
     return steps;

@@ -8,9 +8,10 @@ import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.job.Move;
+import io.pika.manager.state.request.LeadershipRequest.SlotSpan;
 import io.pika.manager.state.request.Request;
-import io.pika.manager.state.request.Request.SlotSpan;
 import io.pika.manager.state.request.Request.Voter;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.rules.Elections;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
@@ -134,7 +135,7 @@ final class Relocation {
   private final class OfTable {
     private final TableRecord table;
     private final Settlement settlement;
-    private final List<Request.Reshaped> changes = new ArrayList<>();
+    private final List<Step.Reshaped> changes = new ArrayList<>();
 
     OfTable(TableRecord table) {
       this.table = table;
@@ -145,7 +146,7 @@ final class Relocation {
     boolean plan(List<Move> moves) {
       if (!table.earlier().isEmpty()) {
         if (settlement.isSettled()) {
-          steps.add(new Request.SettleReplicas(job.id(), table.id(), table.changedVersion()));
+          steps.add(new Step.SettleReplicas(job.id(), table.id(), table.changedVersion()));
         }
         return true;
       }
@@ -158,7 +159,7 @@ final class Relocation {
         }
       }
       if (!changes.isEmpty()) {
-        steps.add(new Request.Reshape(job.id(), table.id(), changes));
+        steps.add(new Step.Reshape(job.id(), table.id(), changes));
       }
       return left;
     }
@@ -301,7 +302,7 @@ final class Relocation {
     }
 
     private void change(SlotRange before, List<Integer> replicas, List<Integer> learners) {
-      changes.add(new Request.Reshaped(before, new SlotRange(before.from(), before.to(), before.epoch(),
+      changes.add(new Step.Reshaped(before, new SlotRange(before.from(), before.to(), before.epoch(),
           before.leader(), replicas, learners, before.since())));
     }
   }

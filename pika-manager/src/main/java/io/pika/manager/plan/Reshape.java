@@ -7,6 +7,7 @@ import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.rules.Elections;
 import io.pika.manager.state.table.PreviousConfiguration;
 import io.pika.manager.state.table.TableRecord;
@@ -53,7 +54,7 @@ final class Reshape {
   }
 
   /** The first change of each range that has the wrong number of copies. */
-  static List<Request.Reshaped> preview(StateView state, Observations observations,
+  static List<Step.Reshaped> preview(StateView state, Observations observations,
       List<Candidate> candidates, TableRecord table) {
     Reshape reshape = new Reshape(state, observations, candidates, table);
     if (table.replication().isRaft()) {
@@ -64,12 +65,12 @@ final class Reshape {
   }
 
   /** In the form of a binlog table's first step, where the replicas that come or go are learners. */
-  private static Request.Reshaped asPreview(Request.Reshaped move) {
+  private static Step.Reshaped asPreview(Step.Reshaped move) {
     SlotRange range = move.before();
     List<Integer> members = move.after().asRaft().groups().getLast().members();
     List<Integer> replicas = Stream.concat(range.replicas().stream(), members.stream()).distinct().toList();
     List<Integer> staying = members.stream().filter(range.replicas()::contains).toList();
-    return new Request.Reshaped(range, new SlotRange(range.from(), range.to(), range.epoch(),
+    return new Step.Reshaped(range, new SlotRange(range.from(), range.to(), range.epoch(),
         staying.getFirst(), replicas, without(replicas, staying), range.since()));
   }
 
@@ -82,7 +83,7 @@ final class Reshape {
       return outcome(job, changes());
     }
     if (settlement.isSettled()) {
-      return new Outcome(List.of(new Request.SettleReplicas(job, table.id(), table.changedVersion())), null);
+      return new Outcome(List.of(new Step.SettleReplicas(job, table.id(), table.changedVersion())), null);
     }
     // The follower that is waited for may be gone for good: then it takes a new one.
     return outcome(job, isKnown && lacksFollowers()
@@ -95,19 +96,19 @@ final class Reshape {
         .anyMatch(this::isLost);
   }
 
-  private Outcome outcome(long job, List<Request.Reshaped> changes) {
+  private Outcome outcome(long job, List<Step.Reshaped> changes) {
     if (!changes.isEmpty()) {
-      return new Outcome(List.of(new Request.Reshape(job, table.id(), changes)), null);
+      return new Outcome(List.of(new Step.Reshape(job, table.id(), changes)), null);
     }
     return new Outcome(List.of(), waits.isEmpty() ? null : "waiting for " + String.join(", ", waits));
   }
 
-  private List<Request.Reshaped> changes() {
-    List<Request.Reshaped> changes = new ArrayList<>();
+  private List<Step.Reshaped> changes() {
+    List<Step.Reshaped> changes = new ArrayList<>();
     for (SlotRange range : table.ranges()) {
       SlotRange after = next(range);
       if (after != null) {
-        changes.add(new Request.Reshaped(range, after));
+        changes.add(new Step.Reshaped(range, after));
       }
     }
     return changes;

@@ -2,7 +2,7 @@ package io.pika.manager.plan;
 
 import io.pika.core.model.SlotRange;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.request.Request.SlotSpan;
+import io.pika.manager.state.request.LeadershipRequest.SlotSpan;
 import io.pika.manager.state.rules.Elections;
 import io.pika.manager.state.table.PreviousConfiguration;
 import io.pika.manager.state.table.TableRecord;

@@ -53,6 +53,7 @@ import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.TenantRequest;
 import io.pika.manager.state.rules.AttachmentChanges;
 import io.pika.manager.state.rules.Registration;
 import java.time.Duration;
@@ -392,7 +393,7 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
       refuseWhoKnowsMore(term, request.getClusterId(), request.getNodeId(), request.getSeen());
       check(term, request.getClusterId(), request.getNodeId(), "");
       Request.Backends backends = term.serverless().backends();
-      Request create = new Request.CreateDatabase(request.getTenant(), request.getDatabase(), backends);
+      Request create = new TenantRequest.CreateDatabase(request.getTenant(), request.getDatabase(), backends);
       return switch (await(term, new Request.Recorded(create, client(term, request.getNodeId())))) {
         case Decision.Accepted accepted ->
           CreateDatabaseReply.newBuilder().setTable((int) accepted.answer()).setVersion(term.feed().version())

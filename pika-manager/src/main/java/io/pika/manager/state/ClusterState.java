@@ -437,7 +437,7 @@ public final class ClusterState implements StateView {
     return tenants.byName();
   }
 
-  /** The ids of the tenants that need a {@code Request.AdvanceTenant}, ascending. */
+  /** The ids of the tenants that need a {@code TenantRequest.AdvanceTenant}, ascending. */
   public Set<Integer> unfinishedTenants() {
     return tenants.unfinished();
   }

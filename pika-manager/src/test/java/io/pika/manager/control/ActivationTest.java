@@ -13,7 +13,9 @@ import io.pika.manager.state.cluster.Counters;
 import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.Move;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableRecord;
 import java.util.List;
@@ -94,7 +96,7 @@ final class ActivationTest {
     assertThat(sim.refused(control.wakeRequest(shop)).message()).contains("max-compute-nodes (3)");
     assertThat(control.expectsRefill()).as("a table may become idle").isTrue();
     for (TableRecord active : List.copyOf(sim.state().serverless().assigned())) {
-      sim.accepted(new Request.SetSuspendAfter(active.id(), 0));
+      sim.accepted(new ServerlessRequest.SetSuspendAfter(active.id(), 0));
     }
     assertThat(control.expectsRefill()).isFalse();
     assertThat(sim.provisioner.target).isEqualTo(3);
@@ -172,7 +174,7 @@ final class ActivationTest {
   @Test
   void aSuspendThatHangsFreesItsNode() throws Exception {
     int node = sim.activate(shop);
-    sim.accepted(new Request.SuspendTable(shop));
+    sim.accepted(new ServerlessRequest.SuspendTable(shop));
     sim.send(sim.report(shop, ComputeEvent.COMPUTE_SERVING));
     assertThat(sim.phase(shop)).isEqualTo(Phase.SUSPENDING);
     sim.run(16_000);
@@ -184,12 +186,12 @@ final class ActivationTest {
   void classicOperationsAreRefused() throws Exception {
     int compute = sim.activate(shop);
     Move move = new Move(shop, 0, 3, compute, sim.start(NodeRole.DATA), Move.Part.REPLICA);
-    for (Request request : List.of(new Request.DoubleSlots(shop, Origin.MANAGER),
-        new Request.SetReplication(shop, Replication.NONE, Origin.MANAGER),
-        new Request.MoveSlots(JobKind.MOVE_SLOTS, shop, "shop", List.of(move), Origin.MANAGER))) {
+    for (Request request : List.of(new JobRequest.DoubleSlots(shop, Origin.MANAGER),
+        new JobRequest.SetReplication(shop, Replication.NONE, Origin.MANAGER),
+        new JobRequest.MoveSlots(JobKind.MOVE_SLOTS, shop, "shop", List.of(move), Origin.MANAGER))) {
       assertThat(sim.refused(request).code()).isEqualTo("serverless_table");
     }
-    assertThat(sim.refused(new Request.RestartNode(compute, Origin.MANAGER)).code())
+    assertThat(sim.refused(new JobRequest.RestartNode(compute, Origin.MANAGER)).code())
         .isEqualTo("compute_node");
   }
 

@@ -13,6 +13,7 @@ import io.pika.core.topology.TopologyCodec;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.AttachmentChanges;
 import io.pika.testkit.disk.FakeDisk;
@@ -30,7 +31,7 @@ final class AttachmentsSimTest {
 
   private static ManagerSim withTable(FakeDisk disk) throws Exception {
     ManagerSim sim = new ManagerSim(disk, 1, RULES);
-    sim.ask(new Request.CreateTable("shop", 4, "", Origin.MANAGER));
+    sim.ask(new JobRequest.CreateTable("shop", 4, "", Origin.MANAGER));
     sim.untilNoJobRuns();
     return sim;
   }
@@ -126,7 +127,7 @@ final class AttachmentsSimTest {
         version = version(change(sim, version, IntStream.range(from, from + AttachmentEdit.MAX_EDITS)
             .mapToObj(i -> user("user" + i)).toArray(AttachmentEdit[]::new)));
       }
-      sim.ask(new Request.DropTable(1, Origin.MANAGER));
+      sim.ask(new JobRequest.DropTable(1, Origin.MANAGER));
       sim.untilNoJobRuns();
       assertThat(sim.term().state().table(1)).isNull();
       assertThat(sim.term().state().attachments()).isEmpty();
@@ -191,7 +192,7 @@ final class AttachmentsSimTest {
       try {
         sim.step();
         if (sim.term().state().table("shop") == null) {
-          sim.ask(new Request.CreateTable("shop", 4, "", new Origin("test", "create", "")));
+          sim.ask(new JobRequest.CreateTable("shop", 4, "", new Origin("test", "create", "")));
         }
         if (!sim.term().state().runningJobs().isEmpty()) {
           continue;

@@ -13,6 +13,8 @@ import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.ComputeRequest;
 import io.pika.manager.state.request.Expected;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
+import io.pika.manager.state.request.TenantRequest;
 import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.state.table.ComputePolicy.Promotion;
 import io.pika.manager.state.table.TableRecord;
@@ -68,7 +70,7 @@ final class ComputeClassesTest {
   }
 
   private Request setClass(int table, ComputeClass setting) {
-    return new Request.UpdateTenant(sim.table(table).tenant(), Map.of(), null, setting, Expected.ANY);
+    return new TenantRequest.UpdateTenant(sim.table(table).tenant(), Map.of(), null, setting, Expected.ANY);
   }
 
   private int node(int table) {
@@ -115,7 +117,7 @@ final class ComputeClassesTest {
     List<Integer> tables = List.of(own, awake("acme"), awake("beta"));
     assertThat(tables).map(this::node).containsOnly(node);
     for (int table : tables) {
-      sim.accepted(new Request.SuspendTable(table));
+      sim.accepted(new ServerlessRequest.SuspendTable(table));
     }
     run(3 * DEMOTE_SECONDS);
     assertThat(tenantsPerSharedNode()).containsExactly(0);
@@ -247,7 +249,7 @@ final class ComputeClassesTest {
         .isEqualTo("pool_empty");
 
     for (int table : tables.subList(2, tables.size() - 2)) {
-      sim.accepted(new Request.SuspendTable(table));
+      sim.accepted(new ServerlessRequest.SuspendTable(table));
     }
     run(DEMOTE_SECONDS + 5);
     assertThat(tenantsPerSharedNode()).containsExactly(4);
@@ -286,7 +288,7 @@ final class ComputeClassesTest {
     ComputeSize withReader = new ComputeSize(0, 1, 1);
     for (Request request : List.of(setClass(table, ComputeClass.DEDICATED),
         new ComputeRequest.SetDefaultCompute(ComputeClass.DEDICATED),
-        new Request.SetScaling(table, withReader, withReader))) {
+        new ServerlessRequest.SetScaling(table, withReader, withReader))) {
       assertThat(sim.refused(request).code()).isEqualTo("no_dedicated_compute");
     }
   }

@@ -10,6 +10,7 @@ import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.job.JobStep;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.testkit.disk.FakeDisk;
@@ -43,7 +44,7 @@ final class ControllerSimTest {
     int before = disk.operations();
     List<CompletableFuture<Decision>> answers = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
-      answers.add(sim.term().submit(new Request.CreateTable("t" + i, 4, "", Origin.MANAGER)));
+      answers.add(sim.term().submit(new JobRequest.CreateTable("t" + i, 4, "", Origin.MANAGER)));
     }
     sim.term().controller().pass();
     assertThat(answers).allMatch(answer -> answer.isDone() && answer.join() instanceof Decision.Accepted);
@@ -56,9 +57,9 @@ final class ControllerSimTest {
   @Test
   void twoRequestsForOneNameInOneRoundGiveOneTable() throws Exception {
     CompletableFuture<Decision> first = sim.term()
-        .submit(new Request.CreateTable("shop", 4, "", Origin.MANAGER));
+        .submit(new JobRequest.CreateTable("shop", 4, "", Origin.MANAGER));
     CompletableFuture<Decision> second = sim.term()
-        .submit(new Request.CreateTable("shop", 4, "", Origin.MANAGER));
+        .submit(new JobRequest.CreateTable("shop", 4, "", Origin.MANAGER));
     sim.term().controller().pass();
     assertThat(first.join()).isInstanceOf(Decision.Accepted.class);
     assertThat(second.join()).isInstanceOf(Decision.Rejected.class);
@@ -66,9 +67,12 @@ final class ControllerSimTest {
 
   @Test
   void theSameKeyGivesTheSameJobAndAnotherRequestUnderItIsRefused() throws Exception {
-    Decision first = sim.ask(new Request.CreateTable("shop", 4, "", new Origin("me", "key", "create shop")));
-    Decision again = sim.ask(new Request.CreateTable("shop", 4, "", new Origin("me", "key", "create shop")));
-    Decision other = sim.ask(new Request.CreateTable("cart", 4, "", new Origin("me", "key", "create cart")));
+    Decision first = sim
+        .ask(new JobRequest.CreateTable("shop", 4, "", new Origin("me", "key", "create shop")));
+    Decision again = sim
+        .ask(new JobRequest.CreateTable("shop", 4, "", new Origin("me", "key", "create shop")));
+    Decision other = sim
+        .ask(new JobRequest.CreateTable("cart", 4, "", new Origin("me", "key", "create cart")));
     assertThat(((Decision.Accepted) again).answer()).isEqualTo(((Decision.Accepted) first).answer());
     assertThat(((Decision.Rejected) other).refusal().code()).isEqualTo("idempotency_key_reused");
   }
@@ -77,12 +81,12 @@ final class ControllerSimTest {
   void aFullDiskRefusesAndLaterGoesOn() throws Exception {
     disk.freeBytes(10);
     CompletableFuture<Decision> answer = sim.term()
-        .submit(new Request.CreateTable("shop", 4, "", Origin.MANAGER));
+        .submit(new JobRequest.CreateTable("shop", 4, "", Origin.MANAGER));
     assertThatThrownBy(() -> sim.term().controller().pass()).isInstanceOf(MetadataException.class);
     assertThat(answer).isCompletedExceptionally();
     assertThat(sim.term().state().table("shop")).isNull();
     disk.freeBytes(Long.MAX_VALUE);
-    assertThat(sim.ask(new Request.CreateTable("shop", 4, "", Origin.MANAGER)))
+    assertThat(sim.ask(new JobRequest.CreateTable("shop", 4, "", Origin.MANAGER)))
         .isInstanceOf(Decision.Accepted.class);
   }
 
@@ -105,16 +109,16 @@ final class ControllerSimTest {
   @Test
   void aDropWaitsForANodeThatIsDownUntilTheOperatorRemovesIt() throws Exception {
     sim.nodesAct();
-    sim.ask(new Request.CreateTable("shop", 64, "", Origin.MANAGER));
+    sim.ask(new JobRequest.CreateTable("shop", 64, "", Origin.MANAGER));
     sim.untilNoJobRuns();
     sim.down(3, true);
-    long job = ((Decision.Accepted) sim.ask(new Request.DropTable(1, Origin.MANAGER))).answer();
+    long job = ((Decision.Accepted) sim.ask(new JobRequest.DropTable(1, Origin.MANAGER))).answer();
     for (int i = 0; i < 60; i++) {
       sim.step();
     }
     assertThat(sim.term().controller().waiting(job))
         .startsWith("waiting for node 3 (dead, no heartbeat for ");
-    sim.ask(new Request.RemoveNode(3, Request.Loss.ACCEPTED, Origin.MANAGER));
+    sim.ask(new JobRequest.RemoveNode(3, Request.Loss.ACCEPTED, Origin.MANAGER));
     sim.untilNoJobRuns();
     assertThat(sim.term().state().tables()).isEmpty();
     assertThat(sim.term().state().nodes()).hasSize(2);
@@ -123,13 +127,13 @@ final class ControllerSimTest {
   @Test
   void whoDropsAReadyTableDoesNotMakeItsCreationAFailure() throws Exception {
     sim.nodesAct();
-    long created = ((Decision.Accepted) sim.ask(new Request.CreateTable("shop", 4, "", Origin.MANAGER)))
+    long created = ((Decision.Accepted) sim.ask(new JobRequest.CreateTable("shop", 4, "", Origin.MANAGER)))
         .answer();
     for (int i = 0; i < 1_000 && stepOf(created) != JobStep.ANNOUNCE; i++) {
       sim.step();
     }
     assertThat(stepOf(created)).isEqualTo(JobStep.ANNOUNCE);
-    sim.ask(new Request.DropTable(1, Origin.MANAGER));
+    sim.ask(new JobRequest.DropTable(1, Origin.MANAGER));
     sim.untilNoJobRuns();
     JobRecord job = sim.term().state().job(created);
     assertThat(job == null ? null : job.status()).isEqualTo(JobStatus.DONE);
@@ -146,7 +150,7 @@ final class ControllerSimTest {
     sim.nodesAct();
     sim.down(3, true);
     for (int i = 0; i < 100; i++) {
-      sim.ask(new Request.CreateTable("t" + i, 1, "", Origin.MANAGER));
+      sim.ask(new JobRequest.CreateTable("t" + i, 1, "", Origin.MANAGER));
       sim.step();
     }
     sim.restart(new Random(1));
@@ -159,13 +163,13 @@ final class ControllerSimTest {
   @Test
   void finishedJobsAreKeptWithinABound() throws Exception {
     sim.nodesAct();
-    sim.ask(new Request.CreateTable("shop", 1, "", Origin.MANAGER));
+    sim.ask(new JobRequest.CreateTable("shop", 1, "", Origin.MANAGER));
     sim.untilNoJobRuns();
     for (int i = 0; i < 1200; i++) {
       sim.term()
           .submit(i % 2 == 0
-              ? new Request.BlockTable(1, Origin.MANAGER)
-              : new Request.UnblockTable(1, Origin.MANAGER));
+              ? new JobRequest.BlockTable(1, Origin.MANAGER)
+              : new JobRequest.UnblockTable(1, Origin.MANAGER));
     }
     sim.untilNoJobRuns();
     assertThat(sim.term().state().jobs().size()).isBetween(990, 1010);

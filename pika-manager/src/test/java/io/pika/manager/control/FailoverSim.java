@@ -22,6 +22,7 @@ import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.job.Move;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.PreviousConfiguration;
 import io.pika.manager.state.table.Replication;
@@ -36,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -135,8 +135,8 @@ final class FailoverSim {
     for (int i = 0; i < 20; i++) {
       step();
     }
-    CompletableFuture<Decision> created = Objects.requireNonNull(term).submit(new Request.CreateTable("shop",
-        SLOTS, "", CrossSlot.REFUSE, asked, Origin.MANAGER));
+    var created = Objects.requireNonNull(term)
+        .submit(new JobRequest.CreateTable("shop", SLOTS, "", CrossSlot.REFUSE, asked, Origin.MANAGER));
     for (int i = 0; i < 20; i++) {
       step();
     }
@@ -173,7 +173,7 @@ final class FailoverSim {
     };
     Replication wanted = new Replication(replicas, acks);
     TableRecord table = Objects.requireNonNull(table());
-    term.submit(new Request.SetReplication(table.id(), wanted, Origin.MANAGER)).thenAccept(decision -> {
+    term.submit(new JobRequest.SetReplication(table.id(), wanted, Origin.MANAGER)).thenAccept(decision -> {
       if (decision instanceof Decision.Accepted) {
         asked = wanted;
         reshapes++;
@@ -209,7 +209,7 @@ final class FailoverSim {
     Move move = new Move(table.id(), slot, slot, source, target,
         isReplica ? Move.Part.LEADERSHIP : Move.Part.REPLICA);
     term.submit(
-        new Request.MoveSlots(JobKind.MOVE_SLOTS, table.id(), table.name(), List.of(move), Origin.MANAGER))
+        new JobRequest.MoveSlots(JobKind.MOVE_SLOTS, table.id(), table.name(), List.of(move), Origin.MANAGER))
         .thenAccept(decision -> moves += decision instanceof Decision.Accepted ? 1 : 0);
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.manager.plan.serverless.IdleTenants;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -82,7 +82,7 @@ final class FullPoolTest {
   @Test
   void aWakeWaitsUntilABusyTableIsIdle() throws Exception {
     int busy = active("busy", IDLE_MS - 1);
-    sim.accepted(new Request.SetSuspendAfter(active("never", 100 * IDLE_MS), 0));
+    sim.accepted(new ServerlessRequest.SetSuspendAfter(active("never", 100 * IDLE_MS), 0));
     active("busier", 0);
     int waiting = sim.create("waiting");
     askFor(waiting);

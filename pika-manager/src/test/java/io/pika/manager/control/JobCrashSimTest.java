@@ -8,6 +8,7 @@ import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.testkit.disk.FakeDisk;
@@ -34,14 +35,14 @@ final class JobCrashSimTest {
   }
 
   private static final List<Order> ORDERS = List.of(
-      (sim, origin) -> new Request.CreateTable("shop", 64, "", origin),
-      (sim, origin) -> new Request.CreateTable("cart", 4, "hash", origin),
-      (sim, origin) -> new Request.RenameTable(id(sim, "shop"), "store", origin),
-      (sim, origin) -> new Request.SetPassword(id(sim, "store"), "hash2", origin),
-      (sim, origin) -> new Request.DropTable(id(sim, "cart"), origin),
-      (sim, origin) -> new Request.CreateTable("cart", 8, "", origin),
-      (sim, origin) -> new Request.DoubleSlots(id(sim, "cart"), origin),
-      (sim, origin) -> new Request.BlockTable(id(sim, "store"), origin));
+      (sim, origin) -> new JobRequest.CreateTable("shop", 64, "", origin),
+      (sim, origin) -> new JobRequest.CreateTable("cart", 4, "hash", origin),
+      (sim, origin) -> new JobRequest.RenameTable(id(sim, "shop"), "store", origin),
+      (sim, origin) -> new JobRequest.SetPassword(id(sim, "store"), "hash2", origin),
+      (sim, origin) -> new JobRequest.DropTable(id(sim, "cart"), origin),
+      (sim, origin) -> new JobRequest.CreateTable("cart", 8, "", origin),
+      (sim, origin) -> new JobRequest.DoubleSlots(id(sim, "cart"), origin),
+      (sim, origin) -> new JobRequest.BlockTable(id(sim, "store"), origin));
 
   @Test
   void everyOrderIsCarriedOutOnceWhereverTheManagerDies() throws Exception {

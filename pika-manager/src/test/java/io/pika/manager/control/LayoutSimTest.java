@@ -15,7 +15,9 @@ import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.cluster.Rollout;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.DeploymentRequest;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,8 +71,8 @@ final class LayoutSimTest {
       assertThat(handedOver).hasSizeGreaterThan(5);
       heal(sim);
       for (int table : TABLES) {
-        sim.accepted(new Request.Relocate(table, 0, 0, "test"));
-        sim.accepted(new Request.DropTable(table, Origin.MANAGER));
+        sim.accepted(new ServerlessRequest.Relocate(table, 0, 0, "test"));
+        sim.accepted(new JobRequest.DropTable(table, Origin.MANAGER));
       }
       assertThat(owners.keySet()).allMatch(node -> sim.state().node(node) == null);
       assertThat(sim.state().assignedNodes()).isEmpty();
@@ -91,9 +93,9 @@ final class LayoutSimTest {
       case 1 -> sim.node(node).silent = !sim.node(node).silent;
       case 2 -> disturb(sim, random, table, node);
       case 3, 4 -> sim.fixSize(table, random.nextInt(3), 1 + random.nextInt(4));
-      case 5, 6 -> sim.ask(new Request.Relocate(table, node,
+      case 5, 6 -> sim.ask(new ServerlessRequest.Relocate(table, node,
           random.nextBoolean() ? 0 : pick(sim.state().nodes(), random).id(), "test"));
-      case 7 -> sim.ask(new Request.DrainNode(node, List.of(), Origin.MANAGER));
+      case 7 -> sim.ask(new JobRequest.DrainNode(node, List.of(), Origin.MANAGER));
       case 8, 9, 10 -> queue(sim, sent.get(Math.max(0, sent.size() - 1 - random.nextInt(20))));
       case 11, 12 -> queue(sim, sim.report(table, node, ComputeEvent.forNumber(random.nextInt(8))));
       case 13, 14, 15, 16 -> fillPools(sim, 1 + random.nextInt(4));
@@ -106,8 +108,8 @@ final class LayoutSimTest {
     switch (random.nextInt(6)) {
       case 0 -> sim.restartManager();
       case 1 -> sim.node(node).stopping = true;
-      case 2 -> sim.accepted(new Request.SuspendTable(table));
-      case 3 -> sim.ask(new Request.RemoveNode(node, Request.Loss.REFUSED, Origin.MANAGER));
+      case 2 -> sim.accepted(new ServerlessRequest.SuspendTable(table));
+      case 3 -> sim.ask(new JobRequest.RemoveNode(node, Request.Loss.REFUSED, Origin.MANAGER));
       case 4 ->
         sim.accepted(new DeploymentRequest.RollOut(new Rollout.Rule("v2", 50 * random.nextInt(3), "", "")));
       default -> sim.pauseManager(random.nextInt(200_000));

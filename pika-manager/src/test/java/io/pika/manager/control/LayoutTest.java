@@ -16,7 +16,9 @@ import io.pika.manager.state.cluster.Rollout;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.request.DeploymentRequest;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,7 +113,7 @@ final class LayoutTest {
   void aMovedReaderServesUntilItsReplacementIsReady() throws Exception {
     sim.fillPool(3);
     resize(1, 1);
-    sim.accepted(new Request.Relocate(shop, 5, 7, "test"));
+    sim.accepted(new ServerlessRequest.Relocate(shop, 5, 7, "test"));
     sim.run(5000);
     assertThat(layout().readyReaders()).containsExactly(5);
     sim.settle(shop);
@@ -136,8 +138,8 @@ final class LayoutTest {
   @Test
   void aTableSuspendsOnlyWhenAllItsNodesAreIdle() throws Exception {
     sim.fillPool(3);
-    sim.accepted(new Request.SetScaling(shop, ComputeSize.DEFAULT, new ComputeSize(0, 1, 2)));
-    sim.accepted(new Request.Resize(shop, new ComputeSize(0, 9, 9), "load"));
+    sim.accepted(new ServerlessRequest.SetScaling(shop, ComputeSize.DEFAULT, new ComputeSize(0, 1, 2)));
+    sim.accepted(new ServerlessRequest.Resize(shop, new ComputeSize(0, 9, 9), "load"));
     sim.settle(shop);
     sim.send(sim.report(shop, 7, ComputeEvent.COMPUTE_FOLLOWING).setReady(true).setReads(1));
     sim.send(sim.report(shop, 5, ComputeEvent.COMPUTE_IDLE));
@@ -306,7 +308,7 @@ final class LayoutTest {
   @Test
   void aRecoveredTableKeepsItsBoundsAndReadConsistency() throws Exception {
     resize(2, 4);
-    sim.accepted(new Request.SetReadConsistency(shop, ReadConsistency.SESSION));
+    sim.accepted(new ServerlessRequest.SetReadConsistency(shop, ReadConsistency.SESSION));
     Request creation = Descriptors.recovered(
         Descriptors.of(sim.term(), shop).toBuilder().setName("copy").build(),
         sim.term().serverless().backends());
@@ -327,11 +329,11 @@ final class LayoutTest {
   }
 
   private long drain(int node) throws Exception {
-    return sim.accepted(new Request.DrainNode(node, List.of(), Origin.MANAGER));
+    return sim.accepted(new JobRequest.DrainNode(node, List.of(), Origin.MANAGER));
   }
 
   private void relocate() throws Exception {
-    sim.accepted(new Request.Relocate(shop, 0, 0, "test"));
+    sim.accepted(new ServerlessRequest.Relocate(shop, 0, 0, "test"));
   }
 
   private void resize(int readers, int writers) throws Exception {

@@ -7,8 +7,8 @@ import io.pika.core.rpc.Order;
 import io.pika.core.rpc.OrderAnswer;
 import io.pika.core.rpc.SlotsAsked;
 import io.pika.manager.plan.HandOver;
-import io.pika.manager.state.request.Request;
-import io.pika.manager.state.request.Request.SlotSpan;
+import io.pika.manager.state.request.LeadershipRequest;
+import io.pika.manager.state.request.LeadershipRequest.SlotSpan;
 import io.pika.manager.state.request.Request.Voter;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +40,9 @@ class NodeOrdersTest {
   }
 
   /** The leader lets go of all that it was asked for last. */
-  private Request.HandOver letGo(String why) {
+  private LeadershipRequest.HandOver letGo(String why) {
     Order last = sent.getLast();
-    Request.HandOver decided = orders.handedOver(LEADER.node(), LEADER.process(),
+    LeadershipRequest.HandOver decided = orders.handedOver(LEADER.node(), LEADER.process(),
         OrderAnswer.newBuilder().setId(last.getId())
             .setHandOver(
                 HandOverAnswer.newBuilder().addAllLetGo(last.getHandOver().getSlotsList()).setWhy(why))

@@ -9,6 +9,7 @@ import io.pika.core.rpc.StorageStatus;
 import io.pika.core.rpc.TableUpload;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.JobStatus;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -31,7 +32,7 @@ final class NodeRolesTest {
   @Test
   void classicTablesUseDataNodesOnly() throws Exception {
     int gateway = sim.start(NodeRole.GATEWAY);
-    Request create = new Request.CreateTable("classic", 8, "", Origin.MANAGER);
+    Request create = new JobRequest.CreateTable("classic", 8, "", Origin.MANAGER);
     assertThat(sim.refused(create).code()).isEqualTo("no_data_nodes");
     int data = sim.start(NodeRole.DATA);
     sim.start(NodeRole.COMPUTE);
@@ -43,7 +44,7 @@ final class NodeRolesTest {
 
     sim.setRoles(data, NodeRole.DATA);
     sim.kill(gateway);
-    sim.accepted(new Request.DropTable(table, Origin.MANAGER));
+    sim.accepted(new JobRequest.DropTable(table, Origin.MANAGER));
     sim.run(7000);
     assertThat(sim.state().table(table)).isNull();
   }
@@ -117,7 +118,7 @@ final class NodeRolesTest {
     sim.kill(2);
     sim.kill(3);
     sim.run(7000);
-    Request remove = new Request.Recorded(new Request.RemoveNode(3, Request.Loss.REFUSED, Origin.MANAGER),
+    Request remove = new Request.Recorded(new JobRequest.RemoveNode(3, Request.Loss.REFUSED, Origin.MANAGER),
         Request.Author.MANAGER);
     assertThat(sim.refused(remove).code()).isEqualTo("wal_quorum");
     sim.start(sim.node(2));
@@ -156,7 +157,7 @@ final class NodeRolesTest {
     sim.startServers();
     sim.kill(3);
     sim.run(3000);
-    long job = sim.accepted(new Request.RestartNode(1, Origin.MANAGER));
+    long job = sim.accepted(new JobRequest.RestartNode(1, Origin.MANAGER));
     sim.run(1000);
     assertThat(sim.term().controller().waiting(job)).contains("WAL group 1");
     assertThat(sim.node(1).toldToEnd).isFalse();
@@ -178,7 +179,7 @@ final class NodeRolesTest {
     sim.kill(1);
     sim.node(2).storage = StorageStatus.newBuilder()
         .addTables(TableUpload.newBuilder().setTable(shop).setError("throttled")).build();
-    long job = sim.accepted(new Request.DropTable(shop, Origin.MANAGER));
+    long job = sim.accepted(new JobRequest.DropTable(shop, Origin.MANAGER));
     assertThat(sim.state().node(compute)).isNull();
     sim.run(10_000);
     assertThat(sim.term().controller().waiting(job)).contains("storage server 2", "throttled");
@@ -190,6 +191,6 @@ final class NodeRolesTest {
   }
 
   private static Request drain(int node) {
-    return new Request.DrainNode(node, List.of(), Origin.MANAGER);
+    return new JobRequest.DrainNode(node, List.of(), Origin.MANAGER);
   }
 }

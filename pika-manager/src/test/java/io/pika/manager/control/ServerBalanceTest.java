@@ -8,7 +8,7 @@ import io.pika.manager.monitoring.status.ServerlessAlerts;
 import io.pika.manager.monitoring.status.ServerlessStatus;
 import io.pika.manager.monitoring.status.WalGroupHealth;
 import io.pika.manager.plan.Alert;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.PlacementRequest;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,7 +49,7 @@ final class ServerBalanceTest {
   void membersAndLeadersEvenOutAndThenStay() throws Exception {
     sim.startServers();
     for (int id = 2; id <= 4; id++) {
-      sim.accepted(new Request.PutWalGroup(new WalGroup(id, List.of(1, 2, 3), List.of(1, 2, 3))));
+      sim.accepted(new PlacementRequest.PutWalGroup(new WalGroup(id, List.of(1, 2, 3), List.of(1, 2, 3))));
     }
     walServer("fourth", "");
     sim.run(25_000);

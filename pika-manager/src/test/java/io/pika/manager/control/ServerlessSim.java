@@ -40,8 +40,11 @@ import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
+import io.pika.manager.state.request.TenantRequest;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.testkit.disk.FakeDisk;
 import java.time.Duration;
@@ -263,12 +266,12 @@ final class ServerlessSim implements AutoCloseable {
   }
 
   Request creation(String name) {
-    return new Request.CreateServerlessTable(name, 4, "", CrossSlot.REFUSE, 1000, 0,
+    return new JobRequest.CreateServerlessTable(name, 4, "", CrossSlot.REFUSE, 1000, 0,
         term.serverless().backends(), Origin.MANAGER);
   }
 
   void createTenant(String name) throws Exception {
-    accepted(new Request.CreateTenant(new Tenant(0, name, "", Limits.NONE, List.of()), 0));
+    accepted(new TenantRequest.CreateTenant(new Tenant(0, name, "", Limits.NONE, List.of()), 0));
   }
 
   int create(String name) throws Exception {
@@ -339,7 +342,7 @@ final class ServerlessSim implements AutoCloseable {
 
   void fixSize(int table, int readers, int writers) throws Exception {
     ComputeSize size = new ComputeSize(0, readers, writers);
-    accepted(new Request.SetScaling(table, size, size));
+    accepted(new ServerlessRequest.SetScaling(table, size, size));
   }
 
   void send(ComputeReport.Builder report) throws Exception {

@@ -10,7 +10,8 @@ import io.pika.core.model.Tenant;
 import io.pika.core.rpc.ComputeEvent;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.manager.state.job.JobRecord.Origin;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.JobRequest;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,7 +74,7 @@ final class ServerlessSimTest {
       case 1 -> sim.node(node).silent = true;
       case 2, 3 -> sim.node(node).silent = false;
       case 4 -> disturbManager(sim, random);
-      case 5 -> sim.accepted(new Request.SuspendTable(table));
+      case 5 -> sim.accepted(new ServerlessRequest.SuspendTable(table));
       case 6 -> sim.send(pick(reports, random));
       case 7 -> sim.raftReconfigures = random.nextBoolean();
       case 8, 9 -> sim.start(NodeRole.COMPUTE);
@@ -126,7 +127,7 @@ final class ServerlessSimTest {
       sim.start(NodeRole.COMPUTE);
       sim.activate(table);
       assertThat(sim.phase(table)).isEqualTo(Phase.ACTIVE);
-      sim.accepted(new Request.DropTable(table, Origin.MANAGER));
+      sim.accepted(new JobRequest.DropTable(table, Origin.MANAGER));
     }
     sim.run(1000);
     assertThat(sim.state().tables()).isEmpty();

@@ -8,7 +8,9 @@ import io.pika.core.rpc.ComputeEvent;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +48,7 @@ final class SharedComputeTest {
   void aNodeLastsFromItsTenantsFirstWakeToItsLastSuspend() throws Exception {
     inOneTransaction(wake(shop), wake(foreign), wake(cart));
     assertThat(List.of(node(shop), node(cart), node(foreign))).containsExactly(4, 4, 5);
-    sim.accepted(new Request.DropTable(cart, Origin.MANAGER));
+    sim.accepted(new JobRequest.DropTable(cart, Origin.MANAGER));
     assertThat(sim.state().node(4)).isNotNull();
     sim.accepted(release(shop));
     assertThat(sim.state().node(4)).isNull();
@@ -99,7 +101,7 @@ final class SharedComputeTest {
   void removingALiveNodeSuspendsItsTablesWhichWakeElsewhere() throws Exception {
     sim.activate(shop);
     sim.activate(cart);
-    long job = sim.accepted(new Request.RemoveNode(4, Request.Loss.REFUSED, Origin.MANAGER));
+    long job = sim.accepted(new JobRequest.RemoveNode(4, Request.Loss.REFUSED, Origin.MANAGER));
     sim.run(1000);
     for (int table : List.of(shop, cart)) {
       assertThat(sim.state().node(4)).isNotNull();
@@ -157,7 +159,7 @@ final class SharedComputeTest {
   /** Takes the table up to the last step of a suspend, and returns that step. */
   private Request release(int table) throws Exception {
     sim.activate(table);
-    sim.accepted(new Request.SuspendTable(table));
+    sim.accepted(new ServerlessRequest.SuspendTable(table));
     return report(table, ComputeEvent.COMPUTE_RELEASED);
   }
 

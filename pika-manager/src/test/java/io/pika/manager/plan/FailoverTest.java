@@ -12,6 +12,7 @@ import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.LeadershipRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.Decider;
 import io.pika.manager.state.table.Replication;
@@ -127,7 +128,7 @@ final class FailoverTest {
   void aLeaderWhoseLeaseIsOverIsDeposedBeforeAnybodyIsAsked() {
     silent.add(1);
     connected.addAll(Set.of(2, 3));
-    assertThat(plan().steps()).containsExactly(new Request.Depose(1, 100));
+    assertThat(plan().steps()).containsExactly(new LeadershipRequest.Depose(1, 100));
     assertThat(plan().asks()).isEmpty();
     node(1, 11);
     assertThat(plan().asks()).isEqualTo(Map.of(2, List.of(new Failover.Asked(7, 0, 3, 2)), 3,
@@ -187,7 +188,7 @@ final class FailoverTest {
     assertThat(Objects.requireNonNull(plan().brake()))
         .startsWith("2 of 3 nodes with replicas are unreachable");
     brakeIsOff = true;
-    assertThat(plan().steps()).containsExactly(new Request.Depose(1, 100));
+    assertThat(plan().steps()).containsExactly(new LeadershipRequest.Depose(1, 100));
   }
 
   @Test

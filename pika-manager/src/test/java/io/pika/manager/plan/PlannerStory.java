@@ -11,8 +11,11 @@ import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.Move;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
+import io.pika.manager.state.request.LeadershipRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.request.Request.Loss;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.rules.Decider;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableRecord;
@@ -68,7 +71,7 @@ final class PlannerStory {
           new Observed(Health.ALIVE, 0, 0, Set.of(), false, Map.of(), List.of(), true, 0));
       case "lags" -> lags(words);
       case "elect" -> elect(id(words[1]), Integer.parseInt(words[2]), Integer.parseInt(words[3]));
-      case "set" -> request(new Request.SetReplication(id(words[1]),
+      case "set" -> request(new JobRequest.SetReplication(id(words[1]),
           new Replication(Integer.parseInt(words[2]),
               words[3].equals("majority") ? Acks.MAJORITY : Acks.of(Integer.parseInt(words[3]))),
           Origin.MANAGER));
@@ -79,29 +82,30 @@ final class PlannerStory {
             seen.leaseIsOver());
       });
       case "create" -> request(
-          new Request.CreateTable(words[1], Integer.parseInt(words[2]), "", CrossSlot.REFUSE,
+          new JobRequest.CreateTable(words[1], Integer.parseInt(words[2]), "", CrossSlot.REFUSE,
               words.length > 3
                   ? new Replication(Integer.parseInt(words[3]), Acks.MAJORITY)
                   : Replication.NONE,
               Origin.MANAGER));
-      case "drop" -> request(new Request.DropTable(id(words[1]), Origin.MANAGER));
-      case "rename" -> request(new Request.RenameTable(id(words[1]), words[2], Origin.MANAGER));
-      case "block" -> request(new Request.BlockTable(id(words[1]), Origin.MANAGER));
-      case "remove" -> request(new Request.RemoveNode(Integer.parseInt(words[1]),
+      case "drop" -> request(new JobRequest.DropTable(id(words[1]), Origin.MANAGER));
+      case "rename" -> request(new JobRequest.RenameTable(id(words[1]), words[2], Origin.MANAGER));
+      case "block" -> request(new JobRequest.BlockTable(id(words[1]), Origin.MANAGER));
+      case "remove" -> request(new JobRequest.RemoveNode(Integer.parseInt(words[1]),
           words.length > 2 ? Loss.ACCEPTED : Loss.REFUSED, Origin.MANAGER));
-      case "move" -> request(new Request.MoveSlots(JobKind.MOVE_SLOTS, id(words[1]), words[1],
+      case "move" -> request(new JobRequest.MoveSlots(JobKind.MOVE_SLOTS, id(words[1]), words[1],
           List.of(new Move(id(words[1]), Integer.parseInt(words[2]), Integer.parseInt(words[3]),
               Integer.parseInt(words[4]), Integer.parseInt(words[5]),
               Move.Part.valueOf(words[6].toUpperCase(Locale.ROOT)))),
           Origin.MANAGER));
       case "send" -> send(words[1], Integer.parseInt(words[2]));
-      case "drain" -> request(new Request.DrainNode(Integer.parseInt(words[1]), List.of(), Origin.MANAGER));
-      case "restart" -> request(new Request.RestartNode(Integer.parseInt(words[1]), Origin.MANAGER));
+      case "drain" ->
+        request(new JobRequest.DrainNode(Integer.parseInt(words[1]), List.of(), Origin.MANAGER));
+      case "restart" -> request(new JobRequest.RestartNode(Integer.parseInt(words[1]), Origin.MANAGER));
       case "replace" -> replace(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
       case "undrain" -> request(new Request.UndrainNode(Integer.parseInt(words[1])));
       case "pause", "resume", "cancel" -> request(new Request.HoldJob(Long.parseLong(words[1]),
           Request.Hold.valueOf(words[0].toUpperCase(Locale.ROOT))));
-      case "double" -> request(new Request.DoubleSlots(id(words[1]), Origin.MANAGER));
+      case "double" -> request(new JobRequest.DoubleSlots(id(words[1]), Origin.MANAGER));
       case "makes", "fails" -> makesTwins(Integer.parseInt(words[1]), words[0].equals("makes"));
       case "hands" -> handOver(Integer.parseInt(words[1]));
       case "plan" -> plan();
@@ -128,7 +132,7 @@ final class PlannerStory {
   private void send(String table, int node) {
     TableRecord known = state.table(table);
     if (known != null) {
-      request(new Request.MoveSlots(JobKind.MOVE_SLOTS, known.id(), table,
+      request(new JobRequest.MoveSlots(JobKind.MOVE_SLOTS, known.id(), table,
           Moves.chosen(known, slot -> true, 0, node), Origin.MANAGER));
     }
   }
@@ -143,26 +147,27 @@ final class PlannerStory {
 
   /** Leader from is deposed, and to leads its slots. */
   private void elect(int table, int from, int to) {
-    request(new Request.Depose(from, 0));
+    request(new LeadershipRequest.Depose(from, 0));
     TableRecord known = state.table(table);
-    request(new Request.Elect(table, known == null
+    request(new LeadershipRequest.Elect(table, known == null
         ? List.of()
         : known.ranges().stream()
             .filter(range -> range.leader() == from)
-            .map(range -> new Request.Elected(range.from(), range.to(),
+            .map(range -> new LeadershipRequest.Elected(range.from(), range.to(),
                 range.epoch() + 1, to, List.of(new Request.Voter(to, 0))))
             .toList()));
   }
 
   private void replace(int node, int successor) {
-    request(new Request.ReplaceNode(node, successor,
+    request(new JobRequest.ReplaceNode(node, successor,
         Draining.plan(state.tables().values(), List.of(), node, successor), Origin.MANAGER));
   }
 
   /** The node has let go of all that it was asked for last. */
   private void handOver(int node) {
     ordered.stream().filter(order -> order.leader().node() == node).forEach(order -> request(
-        new Request.HandOver(order.table(), order.slots(), order.epoch(), order.leader(), order.heir())));
+        new LeadershipRequest.HandOver(order.table(), order.slots(), order.epoch(), order.leader(),
+            order.heir())));
   }
 
   /** The node has the new slots that it was asked for last, or says that it cannot. */
@@ -248,35 +253,35 @@ final class PlannerStory {
 
   private static String text(Request step) {
     return switch (step) {
-      case Request.PlaceTable place -> "job " + place.job() + " places " + text(place.ranges());
-      case Request.MakeReady ready -> "job " + ready.job() + " makes the table ready";
-      case Request.FinishJob finish -> "job " + finish.job() + " is done";
-      case Request.RemoveTable remove -> "job " + remove.job() + " removes the table";
-      case Request.ForgetNode forget -> "job " + forget.job() + " forgets the node";
-      case Request.ReplaceRanges replace -> "job " + replace.job() + " moves " + replace.moves().stream()
+      case Step.PlaceTable place -> "job " + place.job() + " places " + text(place.ranges());
+      case Step.MakeReady ready -> "job " + ready.job() + " makes the table ready";
+      case Step.FinishJob finish -> "job " + finish.job() + " is done";
+      case Step.RemoveTable remove -> "job " + remove.job() + " removes the table";
+      case Step.ForgetNode forget -> "job " + forget.job() + " forgets the node";
+      case Step.ReplaceRanges replace -> "job " + replace.job() + " moves " + replace.moves().stream()
           .map(move -> "table " + move.table() + " to " + text(move.ranges()))
           .collect(Collectors.joining("; "));
-      case Request.Reshape reshape -> "job " + reshape.job() + " makes "
-          + text(reshape.changes().stream().map(Request.Reshaped::after).toList());
-      case Request.SettleReplicas settle -> "job " + settle.job() + " counts on it";
-      case Request.EndEvacuation end -> "job " + end.job() + " has made all replicas anew";
-      case Request.EndReshape end -> "job " + end.job() + " has as many replicas as asked for";
-      case Request.CloseSlots close -> "job " + close.job() + " closes " + cuts(close.origins());
-      case Request.AddSlots add -> "job " + add.job() + " splits " + cuts(add.origins());
-      case Request.EndDoubling end -> "job " + end.job() + " is over";
-      case Request.MoreMoves more -> "job " + more.job() + " goes on with " + more.moves().stream()
+      case Step.Reshape reshape -> "job " + reshape.job() + " makes "
+          + text(reshape.changes().stream().map(Step.Reshaped::after).toList());
+      case Step.SettleReplicas settle -> "job " + settle.job() + " counts on it";
+      case Step.EndEvacuation end -> "job " + end.job() + " has made all replicas anew";
+      case Step.EndReshape end -> "job " + end.job() + " has as many replicas as asked for";
+      case Step.CloseSlots close -> "job " + close.job() + " closes " + cuts(close.origins());
+      case Step.AddSlots add -> "job " + add.job() + " splits " + cuts(add.origins());
+      case Step.EndDoubling end -> "job " + end.job() + " is over";
+      case Step.MoreMoves more -> "job " + more.job() + " goes on with " + more.moves().stream()
           .map(move -> move.from() + "-" + move.to() + " from " + move.source() + " to " + move.target())
           .collect(Collectors.joining(", "));
-      case Request.NodeIsBack back -> "job " + back.job() + " has the node back";
-      case Request.EndMoves end ->
+      case Step.NodeIsBack back -> "job " + back.job() + " has the node back";
+      case Step.EndMoves end ->
         "job " + end.job() + " is over" + (end.leftOver().isEmpty() ? "" : ": " + end.leftOver());
       case Request.CreateDefaultTable create -> "creates the table default";
       default -> step.toString();
     };
   }
 
-  private static String cuts(List<Request.Cut> origins) {
-    return text(origins.stream().map(Request.Cut::range).toList());
+  private static String cuts(List<Step.Cut> origins) {
+    return text(origins.stream().map(Step.Cut::range).toList());
   }
 
   private static String text(TableRecord table) {

@@ -19,6 +19,7 @@ import io.pika.manager.state.Draft;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.Decider;
 import io.pika.manager.state.rules.RaftTables;
@@ -122,7 +123,7 @@ final class RaftPlannerTest implements Observations {
 
   @Test
   void featureLevel1RefusesRaftTables() {
-    Request create = new Request.CreateTable("new", 1, "", CrossSlot.REFUSE,
+    Request create = new JobRequest.CreateTable("new", 1, "", CrossSlot.REFUSE,
         new Replication(3, Acks.MAJORITY, Replication.Log.RAFT), JobRecord.Origin.MANAGER);
     assertThat(Decider.decide(new Draft(state), create, 0)).isInstanceOf(Decision.Rejected.class).asString()
         .contains("feature level");

@@ -43,7 +43,7 @@ import io.pika.manager.control.Term;
 import io.pika.manager.plan.Failover;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.state.job.JobRecord.Origin;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.testkit.disk.FakeDisk;
 import io.pika.testkit.tls.TestCertificate;
@@ -231,7 +231,7 @@ final class RpcServerTest {
     assertThat(snapshot.getSnapshot()).isTrue();
     assertThat(snapshot.getComplete()).isTrue();
     assertThat(snapshot.getNodesList()).hasSize(1);
-    term().submit(new Request.CreateTable("shop", 4, "", Origin.MANAGER)).get(5, TimeUnit.SECONDS);
+    term().submit(new JobRequest.CreateTable("shop", 4, "", Origin.MANAGER)).get(5, TimeUnit.SECONDS);
     TopologyUpdate placed = updates.next();
     while (placed.getTablesCount() == 0) {
       placed = updates.next();
@@ -246,7 +246,7 @@ final class RpcServerTest {
   @Test
   void whatIsAttachedIsChangedOnceAndComparedWithWhatTheNodeKnew() throws Exception {
     stub(SECRET).register(node("s1", 1000).build());
-    term().submit(new Request.CreateTable("shop", 4, "", Origin.MANAGER)).get(5, TimeUnit.SECONDS);
+    term().submit(new JobRequest.CreateTable("shop", 4, "", Origin.MANAGER)).get(5, TimeUnit.SECONDS);
     Awaitility.await()
         .until(() -> term().state().tables().values().stream().anyMatch(TableRecord::isPlaced));
     assertThat(stub(SECRET).changeAttachments(user(9, 0)).getRefusal()).contains("no table with id 9");

@@ -20,9 +20,13 @@ import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Draft;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.AccessRequest;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Expected;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
+import io.pika.manager.state.request.TenantRequest;
 import io.pika.manager.state.rules.Decider;
 import io.pika.manager.state.table.TableRecord;
 import java.security.SecureRandom;
@@ -80,7 +84,8 @@ final class MetadataFiller {
       createTenant(tenant, "");
       accept(creation(tenant + "/t"));
       int token = (int) accept(new Request.CreateToken(tenant + "/ci", Role.ADMIN, tenant, 0));
-      IntStream.range(0, 20).forEach(n -> accept(new Request.BeginLogin(tenant + "-" + n, "", "", token)));
+      IntStream.range(0, 20)
+          .forEach(n -> accept(new AccessRequest.BeginLogin(tenant + "-" + n, "", "", token)));
       repeatUntilRefused(n -> change(tenant + "/t", AttachmentKind.USER,
           IntStream.range(0, 16).mapToObj(user -> AttachmentEdit.put("u" + n + "-" + user, USER)).toList()));
     }
@@ -94,15 +99,16 @@ final class MetadataFiller {
     int table = table("restless/t").id();
     Origin origin = new Origin("restless/ci", "", "");
     for (int i = 0; i < 1000; i++) {
-      accept(new Request.FinishJob(accept(new Request.SetPassword(table, "hash" + i, origin))));
+      accept(new Step.FinishJob(accept(new JobRequest.SetPassword(table, "hash" + i, origin))));
     }
     for (int i = 0; draft.access().auditBytes() < state.budget().auditBytes() * 0.99; i++) {
       String prefix = "2001:db8:aaaa:bbbb:cccc:dddd:" + (1000 + i % 2) + ":";
       List<Cidr> networks = IntStream.range(1000, 1064).mapToObj(n -> Cidr.parse(prefix + n)).toList();
-      accept(new Request.Recorded(new Request.UpdateTenant(tenant, Map.of(), networks, null, Expected.ANY),
-          Request.Author.MANAGER));
+      accept(
+          new Request.Recorded(new TenantRequest.UpdateTenant(tenant, Map.of(), networks, null, Expected.ANY),
+              Request.Author.MANAGER));
     }
-    repeatUntilRefused(n -> new Request.SetPassword(table, "", origin));
+    repeatUntilRefused(n -> new JobRequest.SetPassword(table, "", origin));
   }
 
   void commit() {
@@ -119,11 +125,12 @@ final class MetadataFiller {
 
   private int createTenant(String name, String passwordHash) {
     return (int) accept(
-        new Request.CreateTenant(new Tenant(0, name, passwordHash, Limits.NONE, List.of()), 0));
+        new TenantRequest.CreateTenant(new Tenant(0, name, passwordHash, Limits.NONE, List.of()), 0));
   }
 
   private Request creation(String table) {
-    return new Request.CreateServerlessTable(table, 1, "", CrossSlot.ATOMIC, 0, 0, backends, Origin.MANAGER);
+    return new JobRequest.CreateServerlessTable(table, 1, "", CrossSlot.ATOMIC, 0, 0, backends,
+        Origin.MANAGER);
   }
 
   private TableRecord table(String name) {

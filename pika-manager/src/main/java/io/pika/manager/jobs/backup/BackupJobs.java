@@ -10,7 +10,7 @@ import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.TaskState;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Instant;
@@ -50,26 +50,27 @@ public final class BackupJobs {
     return ID_TIME.format(Instant.ofEpochMilli(nowMs)) + UUID.randomUUID().toString().substring(0, 8);
   }
 
-  public static Request.Order create(TableRecord table, Trigger trigger, Origin origin, long nowMs) {
-    return new Request.StartTask(JobKind.CREATE_BACKUP, table.id(), table.name(),
+  public static JobRequest create(TableRecord table, Trigger trigger, Origin origin, long nowMs) {
+    return new JobRequest.StartTask(JobKind.CREATE_BACKUP, table.id(), table.name(),
         Map.of(BACKUP, newId(nowMs), TRIGGER, trigger.name()), origin);
   }
 
   /** Time 0 restores the image without its archive. */
-  public static Request.RestoreTable restore(Backup backup, long atMs, Request.Creation table, Origin origin,
+  public static JobRequest.RestoreTable restore(Backup backup, long atMs, JobRequest.Creation table,
+      Origin origin,
       long nowMs) {
     Lineage lineage = new Lineage(Lineage.Kind.BACKUP, backup.getTableName(), backup.getTable(),
         backup.getId(), atMs);
-    return new Request.RestoreTable(JobKind.RESTORE_BACKUP, table, lineage,
+    return new JobRequest.RestoreTable(JobKind.RESTORE_BACKUP, table, lineage,
         Map.of(BACKUP, backup.getId(), AT_MS, Long.toString(atMs), SCRATCH, newId(nowMs)), origin);
   }
 
-  public static Request.Order verify(String id, Origin origin) {
-    return new Request.StartTask(JobKind.VERIFY_BACKUP, -1, id, Map.of(BACKUP, id), origin);
+  public static JobRequest verify(String id, Origin origin) {
+    return new JobRequest.StartTask(JobKind.VERIFY_BACKUP, -1, id, Map.of(BACKUP, id), origin);
   }
 
-  public static Request.Order delete(String id, Origin origin) {
-    return new Request.StartTask(JobKind.DELETE_BACKUP, -1, id, Map.of(BACKUP, id), origin);
+  public static JobRequest delete(String id, Origin origin) {
+    return new JobRequest.StartTask(JobKind.DELETE_BACKUP, -1, id, Map.of(BACKUP, id), origin);
   }
 
   /** A running job that reads, writes or deletes a backup. */

@@ -15,6 +15,7 @@ import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
@@ -99,10 +100,11 @@ public final class Balancer implements Workers.Work<String> {
     return switch (proposal) {
       case Proposal.Relocate move ->
         Optional
-            .of(new Request.MoveSlots(JobKind.MOVE_SLOTS, table.id(), table.name(), move.moves(), origin));
-      case Proposal.Merge merge -> Optional.of(new Request.ChangeRanges(table.id(), merge.merge(), origin));
+            .of(new JobRequest.MoveSlots(JobKind.MOVE_SLOTS, table.id(), table.name(), move.moves(), origin));
+      case Proposal.Merge merge ->
+        Optional.of(new JobRequest.ChangeRanges(table.id(), merge.merge(), origin));
       case Proposal.Split split -> splitKey(term, table.table(), split.slot()).map(
-          key -> new Request.ChangeRanges(table.id(),
+          key -> new JobRequest.ChangeRanges(table.id(),
               new RangeChange.Split(key, KeyRanges.Boundary.AUTOMATIC), origin));
     };
   }

@@ -6,6 +6,7 @@ import io.pika.manager.jobs.task.TaskContext;
 import io.pika.manager.jobs.task.Workers;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.request.Expected;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.Exchanges;
 import io.pika.manager.state.table.Lineage;
@@ -49,7 +50,7 @@ public final class BranchExpiry implements Workers.Work<Boolean> {
       // A restore in place changes the name, and with it the settings' version.
       TaskContext
           .await(term.submit(new Request.IfSettings(table.id(), Expected.version(table.settingsVersion()),
-              new Request.DropTable(table.id(), JobRecord.Origin.because("its TTL has passed")))));
+              new JobRequest.DropTable(table.id(), JobRecord.Origin.because("its TTL has passed")))));
     }
   }
 

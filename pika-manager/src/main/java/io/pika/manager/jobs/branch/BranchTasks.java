@@ -18,7 +18,7 @@ import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.JobStep;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.rules.RegionRoles;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
@@ -47,25 +47,26 @@ public final class BranchTasks {
   }
 
   /** A time of 0 includes every write that is acknowledged by now. */
-  public static Request.RestoreTable branchOrder(TableRecord source, Request.Creation branch, long atMs,
+  public static JobRequest.RestoreTable branchOrder(TableRecord source, JobRequest.Creation branch, long atMs,
       Origin origin) {
     Lineage lineage = new Lineage(Lineage.Kind.BRANCH, source.name(), source.id(),
         source.asServerless().storage().prefix(), atMs);
-    return new Request.RestoreTable(JobKind.BRANCH_TABLE, branch, lineage, Map.of(AT_MS, Long.toString(atMs)),
+    return new JobRequest.RestoreTable(JobKind.BRANCH_TABLE, branch, lineage,
+        Map.of(AT_MS, Long.toString(atMs)),
         origin).withLimits(source.limits());
   }
 
-  public static Request.Order recoveryOrder(Term term, Catalog.Entry source, String name, Origin origin) {
-    Request.Creation table = Descriptors.recovered(source.settings().toBuilder().setName(name).build(),
+  public static JobRequest recoveryOrder(Term term, Catalog.Entry source, String name, Origin origin) {
+    JobRequest.Creation table = Descriptors.recovered(source.settings().toBuilder().setName(name).build(),
         term.serverless().backends());
     Lineage lineage = new Lineage(Lineage.Kind.RECOVERY, source.name(), source.settings().getTable(),
         source.prefix(), source.data().getTimeMs());
-    return new Request.RestoreTable(JobKind.RECOVER_TABLE, table, lineage, Map.of(PAGE, source.page()),
+    return new JobRequest.RestoreTable(JobKind.RECOVER_TABLE, table, lineage, Map.of(PAGE, source.page()),
         origin, TenantCodec.decode(source.settings().getTenancy()));
   }
 
-  public static Request.Order deletionOrder(Catalog.Entry entry, Origin origin) {
-    return new Request.StartTask(JobKind.DELETE_PREFIX, -1, entry.prefix(), Map.of(PREFIX, entry.prefix()),
+  public static JobRequest deletionOrder(Catalog.Entry entry, Origin origin) {
+    return new JobRequest.StartTask(JobKind.DELETE_PREFIX, -1, entry.prefix(), Map.of(PREFIX, entry.prefix()),
         origin);
   }
 
@@ -113,7 +114,7 @@ public final class BranchTasks {
     }
     context.restoreAttachments(descriptor);
     if (descriptor.getBlocked() && !context.table().blocked()) {
-      context.decide(new Request.BlockTable(context.job().subject(), Origin.MANAGER));
+      context.decide(new JobRequest.BlockTable(context.job().subject(), Origin.MANAGER));
     }
     StoredState data = share(context, context.table(), request);
     context.restored(data.getEpoch(), data.getKeys(), data.getTimeMs());

@@ -8,7 +8,7 @@ import io.pika.manager.jobs.task.TaskContext;
 import io.pika.manager.jobs.task.TaskFailure;
 import io.pika.manager.jobs.task.Workers;
 import io.pika.manager.state.ServerlessIndex;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -53,7 +53,7 @@ public final class DescriptorPublisher implements Workers.Work<Integer> {
     }
     try {
       new StorageCalls(term, channels).putDescriptor(snapshot);
-      TaskContext.await(term.submit(new Request.DescriptorPublished(table, snapshot.version())));
+      TaskContext.await(term.submit(new ServerlessRequest.DescriptorPublished(table, snapshot.version())));
     } catch (StatusRuntimeException | TaskFailure e) {
       LOG.debug("cannot publish the descriptor of table {}", table, e);
     }

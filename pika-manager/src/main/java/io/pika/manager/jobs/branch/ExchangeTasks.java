@@ -10,6 +10,7 @@ import io.pika.manager.jobs.task.TaskFailure;
 import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.request.IdentityRequest;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.rules.Exchanges;
 import io.pika.manager.state.rules.SharedDatabases;
 import io.pika.manager.state.table.TableRecord;
@@ -68,7 +69,7 @@ public final class ExchangeTasks {
     long version = term.feed().version();
     List<Integer> tables = Objects.requireNonNull(term.state().job(context.job().id())).heldTables();
     for (int table : tables) {
-      context.decide(new Request.SuspendTable(table));
+      context.decide(new ServerlessRequest.SuspendTable(table));
     }
     require(
         term.controller().await(
@@ -92,7 +93,7 @@ public final class ExchangeTasks {
       var _ = term.submit(term.serverless().wakeRequest(table));
     } while (!term.controller().await(() -> phase(term, table) == Phase.ACTIVE, WAKE_RETRY));
     if (context.job().kind() != JobKind.SWAP_DATABASES) {
-      context.decide(new Request.SuspendTable(table));
+      context.decide(new ServerlessRequest.SuspendTable(table));
     }
   }
 

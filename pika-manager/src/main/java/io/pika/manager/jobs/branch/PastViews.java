@@ -12,6 +12,7 @@ import io.pika.manager.control.ViewUses;
 import io.pika.manager.jobs.task.AttachmentCopies;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.SharedDatabases;
@@ -54,7 +55,8 @@ public record PastViews(Term term) {
   }
 
   private OpenViewReply create(TableRecord source, String name, long atMs) throws InterruptedException {
-    Request.Creation view = new Request.CreateServerlessTable(name, source.slots(), source.passwordHash(),
+    JobRequest.Creation view = new JobRequest.CreateServerlessTable(name, source.slots(),
+        source.passwordHash(),
         source.crossSlot(),
         SUSPEND_AFTER.toMillis(), 0, term.serverless().backends(), JobRecord.Origin.VIEW);
     Decision decision = decide(BranchTasks.branchOrder(source, view, atMs, JobRecord.Origin.VIEW));
@@ -129,7 +131,7 @@ public record PastViews(Term term) {
   }
 
   void drop(TableRecord view) throws InterruptedException {
-    decide(new Request.DropTable(view.id(), JobRecord.Origin.VIEW));
+    decide(new JobRequest.DropTable(view.id(), JobRecord.Origin.VIEW));
   }
 
   private Decision decide(Request request) throws InterruptedException {

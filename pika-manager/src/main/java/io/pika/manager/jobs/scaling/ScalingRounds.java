@@ -12,6 +12,7 @@ import io.pika.manager.plan.scaling.SharedNodes;
 import io.pika.manager.state.Revisions;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ public final class ScalingRounds {
           .decide(before.cooldown, nowMs);
       updated.put(table.id(), new Tracked(before.samples, outcome.cooldown()));
       if (isActive(table) && !outcome.size().equals(scaling.desired())) {
-        requests.add(new Request.Resize(table.id(), outcome.size(), outcome.reason()));
+        requests.add(new ServerlessRequest.Resize(table.id(), outcome.size(), outcome.reason()));
       }
     }
     tracked = updated;
@@ -79,7 +80,7 @@ public final class ScalingRounds {
     List<NodeRecord> idle = term.serverless().pool().idle().stream().map(term.state()::node)
         .filter(Objects::nonNull).toList();
     return HostPlanner.plan(reports.hosts(), (host, reservation) -> target(idle, host.name(), reservation))
-        .map(move -> new Request.Relocate(move.reservation().table(), move.reservation().node(),
+        .map(move -> new ServerlessRequest.Relocate(move.reservation().table(), move.reservation().node(),
             move.toNode(), move.reason()));
   }
 

@@ -15,7 +15,7 @@ import io.pika.manager.jobs.task.TaskContext;
 import io.pika.manager.jobs.task.TaskFailure;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.job.JobRecord;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
 import java.io.IOException;
@@ -150,7 +150,7 @@ final class Follower implements StandbyRounds.Round {
       if (table.state() == TableState.READY && lineage != null && lineage.kind() == Lineage.Kind.RECOVERY
           && lineage.location().startsWith(source + "/") && !names.contains(table.name())) {
         TaskContext.await(term.submit(
-            new Request.DropTable(table.id(), JobRecord.Origin.because("the primary has no such table"))));
+            new JobRequest.DropTable(table.id(), JobRecord.Origin.because("the primary has no such table"))));
       }
     }
     Set<String> tenants = names.stream().map(TenantNames::tenantOf).collect(Collectors.toSet());

@@ -12,6 +12,7 @@ import io.pika.manager.jobs.objects.StorageObjects;
 import io.pika.manager.jobs.task.NodeChannels;
 import io.pika.manager.jobs.task.TaskContext;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
 import java.io.IOException;
@@ -97,7 +98,7 @@ final class Primary implements StandbyRounds.Round {
   private boolean suspendWriters() throws InterruptedException {
     unfencedEpochs.keySet().removeIf(this::hasLostWriter);
     unfencedEpochs.keySet().forEach(table -> {
-      var _ = term.submit(new Request.SuspendTable(table));
+      var _ = term.submit(new ServerlessRequest.SuspendTable(table));
     });
     return term.controller().await(() -> unfencedEpochs.keySet().stream().allMatch(this::hasLostWriter),
         SUSPEND_TIMEOUT);

@@ -13,7 +13,10 @@ import io.pika.manager.jobs.task.TaskFailure;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.Expected;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
+import io.pika.manager.state.request.TenantRequest;
 import io.pika.manager.state.rules.SharedDatabases;
 import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.state.table.TableRecord;
@@ -43,16 +46,16 @@ final class SettingsCopy {
         : null;
     TenantRecord local = term.state().tenant(wanted.name());
     if (local == null) {
-      decide(new Request.CreateTenant(wanted, source.getTenantCreatedMs(), compute));
+      decide(new TenantRequest.CreateTenant(wanted, source.getTenantCreatedMs(), compute));
       return;
     }
     if (local.createdAtMs() != source.getTenantCreatedMs()) {
-      decide(new Request.DeleteTenant(local.id(), Request.Loss.ACCEPTED, Expected.ANY));
+      decide(new TenantRequest.DeleteTenant(local.id(), Request.Loss.ACCEPTED, Expected.ANY));
       throw new TaskFailure("an earlier tenant of that name is being deleted");
     }
     if (!local.limits().equals(wanted.limits()) || !local.tenant().allowList().equals(wanted.allowList())
         || (compute != null && compute != local.compute().setting())) {
-      decide(new Request.UpdateTenant(local.id(), wanted.limits().byName(), wanted.allowList(), compute,
+      decide(new TenantRequest.UpdateTenant(local.id(), wanted.limits().byName(), wanted.allowList(), compute,
           Expected.ANY));
     }
     setPassword(local, wanted.passwordHash());
@@ -63,7 +66,7 @@ final class SettingsCopy {
 
   void setPassword(TenantRecord local, String hash) throws InterruptedException {
     if (!local.tenant().passwordHash().equals(hash)) {
-      decide(new Request.SetTenantPassword(local.id(), hash, Expected.ANY));
+      decide(new TenantRequest.SetTenantPassword(local.id(), hash, Expected.ANY));
     }
   }
 
@@ -94,25 +97,26 @@ final class SettingsCopy {
   /** The requests without a job change nothing if the value is the same. */
   private List<Request> changes(TableRecord local, TableDescriptor source) {
     int id = local.id();
-    Request.CreateServerlessTable wanted = Descriptors.recovered(source, term.serverless().backends());
-    List<Request> changes = new ArrayList<>(List.of(new Request.SetSuspendAfter(id, wanted.suspendAfterMs()),
-        new Request.SetRetention(id, wanted.retentionMs()),
-        new Request.SetReadConsistency(id, wanted.readConsistency()),
-        new Request.SetScaling(id, wanted.scaling().min(), wanted.scaling().max()),
-        new Request.SetTableLimits(id,
-            TenantCodec.decode(source.getTenancy()).limits().tableLimitsByName())));
+    JobRequest.CreateServerlessTable wanted = Descriptors.recovered(source, term.serverless().backends());
+    List<Request> changes = new ArrayList<>(
+        List.of(new ServerlessRequest.SetSuspendAfter(id, wanted.suspendAfterMs()),
+            new ServerlessRequest.SetRetention(id, wanted.retentionMs()),
+            new ServerlessRequest.SetReadConsistency(id, wanted.readConsistency()),
+            new ServerlessRequest.SetScaling(id, wanted.scaling().min(), wanted.scaling().max()),
+            new TenantRequest.SetTableLimits(id,
+                TenantCodec.decode(source.getTenancy()).limits().tableLimitsByName())));
     if (!local.passwordHash().equals(wanted.passwordHash())) {
       changes.add(wanted.passwordHash().isEmpty()
-          ? new Request.RemovePassword(id, Origin.MANAGER)
-          : new Request.SetPassword(id, wanted.passwordHash(), Origin.MANAGER));
+          ? new JobRequest.RemovePassword(id, Origin.MANAGER)
+          : new JobRequest.SetPassword(id, wanted.passwordHash(), Origin.MANAGER));
     }
     if (local.crossSlot() != wanted.crossSlot()) {
-      changes.add(new Request.SetCrossSlot(id, wanted.crossSlot(), Origin.MANAGER));
+      changes.add(new JobRequest.SetCrossSlot(id, wanted.crossSlot(), Origin.MANAGER));
     }
     if (local.blocked() != source.getBlocked()) {
       changes.add(source.getBlocked()
-          ? new Request.BlockTable(id, Origin.MANAGER)
-          : new Request.UnblockTable(id, Origin.MANAGER));
+          ? new JobRequest.BlockTable(id, Origin.MANAGER)
+          : new JobRequest.UnblockTable(id, Origin.MANAGER));
     }
     return changes;
   }

@@ -18,7 +18,7 @@ import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.request.Decision;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.rules.Exchanges;
 import io.pika.manager.state.rules.RegionRoles;
 import io.pika.manager.state.rules.TenantTables;
@@ -133,7 +133,7 @@ final class TableCopy {
     for (TableRecord table : TenantTables.live(term.state(), tenant.id())) {
       if (table.database() == database && isCopy(table)) {
         TaskContext.await(
-            term.submit(new Request.RenameTable(table.id(), source.getName(), JobRecord.Origin.MANAGER)));
+            term.submit(new JobRequest.RenameTable(table.id(), source.getName(), JobRecord.Origin.MANAGER)));
       }
     }
   }
@@ -174,7 +174,7 @@ final class TableCopy {
     if (localEnd < 0) {
       appliedVersion = 0;
     }
-    Decision decision = TaskContext.await(term.submit(new Request.RestoreTable(JobKind.RECOVER_TABLE,
+    Decision decision = TaskContext.await(term.submit(new JobRequest.RestoreTable(JobKind.RECOVER_TABLE,
         Descriptors.recovered(table.build(), term.serverless().backends()), lineage, values,
         JobRecord.Origin.MANAGER,
         TenantCodec.decode(source.getTenancy()))));

@@ -20,6 +20,7 @@ import io.pika.core.topology.TenantCodec;
 import io.pika.manager.control.Term;
 import io.pika.manager.control.TopologyFeed;
 import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.SharedDatabases;
 import io.pika.manager.state.table.AttachmentKey;
@@ -108,10 +109,10 @@ public final class Descriptors {
     return descriptor;
   }
 
-  /** For {@link Request.RestoreTable}. To use another name or password, change the descriptor first. */
-  public static Request.CreateTable classic(TableDescriptor table) {
+  /** For {@link JobRequest.RestoreTable}. To use another name or password, change the descriptor first. */
+  public static JobRequest.CreateTable classic(TableDescriptor table) {
     Acks acks = table.getAckMajority() ? Acks.MAJORITY : Acks.of(table.getAckFollowers());
-    return new Request.CreateTable(table.getName(), table.getSlots(), table.getPasswordHash(),
+    return new JobRequest.CreateTable(table.getName(), table.getSlots(), table.getPasswordHash(),
         crossSlot(table),
         new Replication(table.getReplicas(), acks,
             table.getRaft() ? Replication.Log.RAFT : Replication.Log.BINLOG),
@@ -119,15 +120,16 @@ public final class Descriptors {
   }
 
   /** Like {@link #classic}. The descriptor of a classic table gives the default serverless settings. */
-  public static Request.CreateServerlessTable serverless(TableDescriptor table, Request.Backends backends) {
-    return new Request.CreateServerlessTable(table.getName(), table.getSlots(), table.getPasswordHash(),
+  public static JobRequest.CreateServerlessTable serverless(TableDescriptor table,
+      Request.Backends backends) {
+    return new JobRequest.CreateServerlessTable(table.getName(), table.getSlots(), table.getPasswordHash(),
         crossSlot(table), table.getServerless() ? table.getSuspendAfterMs() : DEFAULT_SUSPEND_AFTER_MS,
         table.getServerless() ? table.getRetentionMs() : Serverless.DEFAULT_RETENTION_MS, backends,
         Origin.MANAGER);
   }
 
   /** A recovered table also keeps its size and read consistency. Copies do not: a tenant could multiply the nodes that it was granted. */
-  public static Request.CreateServerlessTable recovered(TableDescriptor table, Request.Backends backends) {
+  public static JobRequest.CreateServerlessTable recovered(TableDescriptor table, Request.Backends backends) {
     return serverless(table, backends).with(
         table.hasScaling() ? LayoutCodec.decode(table.getScaling()) : Scaling.DEFAULT,
         ReadConsistency.of(table.getReadConsistency()).orElse(ReadConsistency.STRONG));

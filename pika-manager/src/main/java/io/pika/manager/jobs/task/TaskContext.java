@@ -12,6 +12,7 @@ import io.pika.manager.state.job.TaskState;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.rules.AttachmentChanges;
 import io.pika.manager.state.rules.SharedDatabases;
 import io.pika.manager.state.table.TableRecord;
@@ -87,7 +88,7 @@ public final class TaskContext {
   /** Submits under the lock, so that saves reach the controller in order. */
   private synchronized CompletableFuture<Decision> update(UnaryOperator<TaskState> change) {
     state = change.apply(state);
-    return term.submit(new Request.SaveTask(job.id(), state));
+    return term.submit(new Step.SaveTask(job.id(), state));
   }
 
   synchronized TaskState state() {
@@ -96,7 +97,7 @@ public final class TaskContext {
 
   /** Records the highest epoch in the restored data, its key count and the time that it reaches (0 if unknown). */
   public void restored(long epoch, long keys, long atMs) throws InterruptedException {
-    decide(new Request.DataRestored(job.id(), epoch, keys, atMs));
+    decide(new Step.DataRestored(job.id(), epoch, keys, atMs));
     if (atMs != 0) {
       save(Map.of(TaskState.RESULT + "at", Instant.ofEpochMilli(atMs).toString()));
     }

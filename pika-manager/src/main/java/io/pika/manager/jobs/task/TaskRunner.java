@@ -6,6 +6,7 @@ import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStep;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -60,17 +61,17 @@ public final class TaskRunner implements Workers.Work<Long> {
     long id = context.job().id();
     try {
       Objects.requireNonNull(tasks.get(context.job().kind())).run(context);
-      return new Request.FinishTask(id, context.state().waitingFor(""));
+      return new Step.FinishTask(id, context.state().waitingFor(""));
     } catch (StatusRuntimeException e) {
       String error = truncate(NodeChannels.describe(e));
       return NodeChannels.isRetryable(e)
-          ? new Request.SaveTask(id, context.state().waitingFor("retrying: " + error))
-          : new Request.FailTask(id, error);
+          ? new Step.SaveTask(id, context.state().waitingFor("retrying: " + error))
+          : new Step.FailTask(id, error);
     } catch (TaskFailure e) {
-      return new Request.FailTask(id, truncate(String.valueOf(e.getMessage())));
+      return new Step.FailTask(id, truncate(String.valueOf(e.getMessage())));
     } catch (RuntimeException bug) {
       LOG.error("job {} failed unexpectedly", id, bug);
-      return new Request.FailTask(id, "internal error; see the manager's log");
+      return new Step.FailTask(id, "internal error; see the manager's log");
     }
   }
 

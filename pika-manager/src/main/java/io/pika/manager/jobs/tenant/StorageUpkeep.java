@@ -10,7 +10,7 @@ import io.pika.manager.jobs.task.TaskContext;
 import io.pika.manager.jobs.task.TaskFailure;
 import io.pika.manager.jobs.task.Workers;
 import io.pika.manager.state.request.IdentityRequest;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -128,7 +128,7 @@ public final class StorageUpkeep implements Workers.Work<Boolean> {
         || (table.asServerless().phase() == Phase.WAKING && now - wake.atMs < MAX_PAUSE_OVER_QUOTA_MS)) {
       return false;
     }
-    var _ = term.submit(new Request.SuspendTable(id));
+    var _ = term.submit(new ServerlessRequest.SuspendTable(id));
     return true;
   }
 }

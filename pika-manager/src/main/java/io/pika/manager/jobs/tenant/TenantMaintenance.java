@@ -10,7 +10,7 @@ import io.pika.manager.jobs.task.Workers;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.Decision;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.TenantRequest;
 import io.pika.manager.state.rules.Tenants;
 import java.util.List;
 import java.util.Set;
@@ -29,12 +29,12 @@ public final class TenantMaintenance implements Workers.Work<Integer> {
   public void attempt(Term term, Integer id) throws InterruptedException {
     Decision step;
     do {
-      step = TaskContext.await(term.submit(new Request.AdvanceTenant(id)));
+      step = TaskContext.await(term.submit(new TenantRequest.AdvanceTenant(id)));
     } while (step instanceof Decision.Accepted accepted && !accepted.changes().isEmpty());
     TenantRecord tenant = term.state().tenant(id);
     if (tenant != null && Tenants.isRemovable(term.state(), id) && deleteBackups(term, tenant)
         && KeyMaintenance.destroyKeys(term, id)) {
-      TaskContext.await(term.submit(new Request.RemoveTenant(id)));
+      TaskContext.await(term.submit(new TenantRequest.RemoveTenant(id)));
     }
   }
 

@@ -9,6 +9,7 @@ import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.ComputeRequest;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -94,7 +95,8 @@ public final class SharedNodes {
         .filter(table -> table.asServerless().phase() == Serverless.Phase.ACTIVE
             && table.layout().equals(ComputeLayout.EMPTY))
         .max(Comparator.comparingDouble(demandUnits))
-        .map(table -> new Request.Relocate(table.id(), source.get(), target.get(), "its node is busy"));
+        .map(table -> new ServerlessRequest.Relocate(table.id(), source.get(), target.get(),
+            "its node is busy"));
   }
 
   /** The last node stays warm, unless no table can be given its revision any more. */

@@ -9,6 +9,7 @@ import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.ComputeRequest;
 import io.pika.manager.state.request.LayoutStep;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.TableRecord;
@@ -121,7 +122,7 @@ public final class ComputePlanner {
         steps.addAll(isolateSuspects(id, status));
       }
       if (tables.isEmpty() && (remove || node.draining())) {
-        steps.add(new Request.RemoveCompute(id));
+        steps.add(new PlacementRequest.RemoveCompute(id));
       }
       boolean isSound = !remove && !leaving && !status.heartbeat().getStopping();
       for (TableRecord table : isSound ? stuck : tables) {
@@ -129,8 +130,9 @@ public final class ComputePlanner {
           steps.add(failure(table, id, pool, error(table, id)));
         } else if (leaving || (status.heartbeat().getStopping() && table.layout().followers().contains(id))) {
           steps.add(table.rangeOf(id).isPresent()
-              ? new Request.AdvanceActivation(table.id(), table.epoch(), Activation.of(Phase.SUSPENDING, 0))
-              : new Request.ChangeLayout(table.id(), new LayoutStep.Unassign(id, "")));
+              ? new PlacementRequest.AdvanceActivation(table.id(), table.epoch(),
+                  Activation.of(Phase.SUSPENDING, 0))
+              : new PlacementRequest.ChangeLayout(table.id(), new LayoutStep.Unassign(id, "")));
         }
       }
     }
@@ -148,8 +150,8 @@ public final class ComputePlanner {
 
   private static Request failure(TableRecord table, int node, ComputePool pool, String error) {
     return table.rangeOf(node)
-        .<Request>map(range -> new Request.EndActivation(table.id(), range.epoch(), pool, error))
-        .orElseGet(() -> new Request.ChangeLayout(table.id(), new LayoutStep.Unassign(node, error)));
+        .<Request>map(range -> new PlacementRequest.EndActivation(table.id(), range.epoch(), pool, error))
+        .orElseGet(() -> new PlacementRequest.ChangeLayout(table.id(), new LayoutStep.Unassign(node, error)));
   }
 
   /** Tenants do not see node ids, from which they could count the wakes of others. */

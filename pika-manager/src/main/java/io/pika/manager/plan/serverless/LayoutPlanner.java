@@ -14,6 +14,7 @@ import io.pika.manager.state.Revisions;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.LayoutStep;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
@@ -256,7 +257,7 @@ public final class LayoutPlanner {
   }
 
   private void add(TableRecord table, LayoutStep step) {
-    steps.add(new Request.ChangeLayout(table.id(), step));
+    steps.add(new PlacementRequest.ChangeLayout(table.id(), step));
   }
 
   private NodeRecord node(int id) {

@@ -4,6 +4,7 @@ import io.pika.core.model.NodeRole;
 import io.pika.core.model.WalGroup;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,7 +60,7 @@ public final class ServerBalancer {
     List<Request> steps = new ArrayList<>(new StoragePlanner(state, statuses).rebalance());
     boolean settled = state.config().walGroups().stream().allMatch(wal::isSettled);
     Optional<WalGroup> changed = settled ? bestReplacement() : Optional.empty();
-    changed.map(Request.PutWalGroup::new).ifPresent(steps::add);
+    changed.map(PlacementRequest.PutWalGroup::new).ifPresent(steps::add);
     transfers = settled && changed.isEmpty() ? nextTransfer().stream().toList() : List.of();
     return steps;
   }

@@ -9,8 +9,10 @@ import io.pika.core.rpc.StorageStatus;
 import io.pika.core.rpc.TableUpload;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,7 +67,7 @@ public final class StoragePlanner {
   }
 
   /** Moves tables off servers that have failed or are leaving, each to its warm follower. Tables with a compute node go first. */
-  public List<Request.AssignStorage> plan() {
+  public List<PlacementRequest.AssignStorage> plan() {
     List<Integer> lost = state.serverless().storageNodes().stream().filter(this::mustHandOver).toList();
     if (lost.isEmpty()) {
       return List.of();
@@ -80,11 +82,11 @@ public final class StoragePlanner {
         .map(TableRecord::id).sorted().forEach(tables::add);
     lost.forEach(node -> state.serverless().tablesOfStorage(node).stream().limit(TABLES_PER_PASS)
         .forEach(tables::add));
-    List<Request.AssignStorage> steps = new ArrayList<>();
+    List<PlacementRequest.AssignStorage> steps = new ArrayList<>();
     for (int table : tables) {
       int target = Collections.min(loads.keySet(),
           workingStoreFirst().thenComparing(StorageRanking.forTakeover(table)));
-      steps.add(new Request.AssignStorage(table, target));
+      steps.add(new PlacementRequest.AssignStorage(table, target));
     }
     return steps;
   }
@@ -93,7 +95,7 @@ public final class StoragePlanner {
    * Moves some awake tables from the server with the most to the one with the fewest. Suspended tables cause no work, and a move would
    * cost them requests.
    */
-  List<Request.AssignStorage> rebalance() {
+  List<PlacementRequest.AssignStorage> rebalance() {
     SortedMap<Integer, List<Integer>> awake = new TreeMap<>();
     loads().keySet().stream().filter(this::isHealthy).forEach(node -> awake.put(node, new ArrayList<>()));
     if (awake.size() < 2) {
@@ -115,19 +117,19 @@ public final class StoragePlanner {
     return difference <= Math.max(TOLERATED_TABLES, most.size() / 5)
         ? List.of()
         : most.stream().limit(Math.min(MOVES_PER_PASS, difference / 2))
-            .map(table -> new Request.AssignStorage(table, fewest.getKey())).toList();
+            .map(table -> new PlacementRequest.AssignStorage(table, fewest.getKey())).toList();
   }
 
   /** Grants the requests of servers that have to expire history in a full object store. */
-  public List<Request.ExpireHistory> expiries() {
-    List<Request.ExpireHistory> steps = new ArrayList<>();
+  public List<ServerlessRequest.ExpireHistory> expiries() {
+    List<ServerlessRequest.ExpireHistory> steps = new ArrayList<>();
     for (int node : state.serverless().storageNodes()) {
       for (TableUpload reported : storage(node).getTablesList()) {
         TableRecord table = state.table(reported.getTable());
         if (table != null && table.state() == TableState.READY && table.isServerless()
             && table.asServerless().storage().node() == node
             && reported.getHistoryFromMs() > table.asServerless().historyFromMs()) {
-          steps.add(new Request.ExpireHistory(table.id(), reported.getHistoryFromMs()));
+          steps.add(new ServerlessRequest.ExpireHistory(table.id(), reported.getHistoryFromMs()));
         }
       }
     }

@@ -5,7 +5,7 @@ import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.WalGroupStatus;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.PlacementRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class WalPlanner {
   }
 
   /** At most one step, so that each choice sees the load of the previous one. Groups are never deleted. */
-  public Optional<Request.PutWalGroup> plan(int wantedGroups, WalMode mode) {
+  public Optional<PlacementRequest.PutWalGroup> plan(int wantedGroups, WalMode mode) {
     List<WalGroup> groups = state.config().walGroups();
     if (groups.size() < groupCount(wantedGroups, mode) && candidates().count() >= mode.members()) {
       List<Integer> members = new ArrayList<>();
@@ -42,10 +42,10 @@ public final class WalPlanner {
       }
       return members.size() < mode.members()
           ? Optional.empty()
-          : Optional.of(new Request.PutWalGroup(new WalGroup(groups.size() + 1, members, members)));
+          : Optional.of(new PlacementRequest.PutWalGroup(new WalGroup(groups.size() + 1, members, members)));
     }
     return groups.stream().flatMap(group -> repair(group).or(() -> grow(group, mode)).stream()).findFirst()
-        .map(Request.PutWalGroup::new);
+        .map(PlacementRequest.PutWalGroup::new);
   }
 
   /** The setting counts for three servers, and each further server adds its share. */

@@ -13,7 +13,7 @@ import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.AccessState;
 import io.pika.manager.state.access.AccountRecord;
 import io.pika.manager.state.access.Role;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.AccessRequest;
 import java.util.List;
 import java.util.Locale;
 import tools.jackson.databind.node.ObjectNode;
@@ -86,7 +86,7 @@ public final class AccountsApi {
       refuseWeak(name, password);
     }
     String hash = password == null ? null : passwords.hash(password);
-    StateChanges.decide(call, new Request.PutAccount(name, role, hash, call.expected()));
+    StateChanges.decide(call, new AccessRequest.PutAccount(name, role, hash, call.expected()));
     answer(call, find(call));
   }
 
@@ -94,7 +94,7 @@ public final class AccountsApi {
     call.allowQuery();
     call.refuseBody();
     AccountRecord account = find(call);
-    StateChanges.decide(call, new Request.RemoveAccount(account.name(), call.expected()));
+    StateChanges.decide(call, new AccessRequest.RemoveAccount(account.name(), call.expected()));
     call.answer(200, Call.object().put("deleted", call.caller().visibleName(account.name())));
   }
 
@@ -102,7 +102,7 @@ public final class AccountsApi {
     call.allowQuery();
     call.refuseBody();
     AccountRecord account = find(call);
-    StateChanges.decide(call, new Request.EndLogins(account.name()));
+    StateChanges.decide(call, new AccessRequest.EndLogins(account.name()));
     call.answer(200, Call.object().put("loggedOut", call.caller().visibleName(account.name())));
   }
 

@@ -14,7 +14,7 @@ import io.pika.manager.state.access.AccountRecord;
 import io.pika.manager.state.access.LoginRecord;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.access.TokenRecord;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.AccessRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,7 +114,7 @@ public final class Callers {
           "GET /api/v1/session returns its value; programs should send a token instead");
     }
     if (login.isDue(nowMs)) {
-      term.submit(new Request.KeepLogin(login.id()));
+      term.submit(new AccessRequest.KeepLogin(login.id()));
     }
     return whoIs(login, term, Entrance.address(context), nowMs);
   }

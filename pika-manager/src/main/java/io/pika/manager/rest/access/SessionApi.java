@@ -15,6 +15,7 @@ import io.pika.manager.state.access.AccountRecord;
 import io.pika.manager.state.access.LoginRecord;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.access.TokenRecord;
+import io.pika.manager.state.request.AccessRequest;
 import io.pika.manager.state.request.Expected;
 import io.pika.manager.state.request.Request;
 import java.net.InetAddress;
@@ -78,9 +79,9 @@ public final class SessionApi {
     }
     String secret = Tokens.random(random);
     String id = Tokens.hash(secret);
-    Request.BeginLogin login = token == null
-        ? new Request.BeginLogin(id, text(account), verified(call, text(account), text(password)), 0)
-        : new Request.BeginLogin(id, "", "", verified(call, token));
+    AccessRequest.BeginLogin login = token == null
+        ? new AccessRequest.BeginLogin(id, text(account), verified(call, text(account), text(password)), 0)
+        : new AccessRequest.BeginLogin(id, "", "", verified(call, token));
     TokenRecord known = call.term().state().token(login.token());
     StateChanges.decide(call, login,
         new Request.Author(known == null ? login.account() : "token " + known.name(),
@@ -111,11 +112,11 @@ public final class SessionApi {
     AccountRecord known = call.term().state().access().account(account);
     String hash = known == null ? passwords.hashOfNobody() : known.passwordHash();
     if (known == null || known.role() != role) {
-      StateChanges.decide(call, new Request.PutAccount(account, role, known == null ? hash : null,
+      StateChanges.decide(call, new AccessRequest.PutAccount(account, role, known == null ? hash : null,
           Expected.version(known == null ? 0 : known.changedAtMs())), author);
     }
     String secret = Tokens.random(random);
-    StateChanges.decide(call, new Request.BeginLogin(Tokens.hash(secret), account, hash, 0), author);
+    StateChanges.decide(call, new AccessRequest.BeginLogin(Tokens.hash(secret), account, hash, 0), author);
     endEarlier(call);
     call.rememberLogin(secret);
     addresses.forgive(network(call.caller().address()));
@@ -125,7 +126,7 @@ public final class SessionApi {
   private static void endEarlier(Call call) throws InterruptedException {
     String secret = call.loginSecret();
     if (secret != null) {
-      StateChanges.decide(call, new Request.EndLogin(Tokens.hash(secret)));
+      StateChanges.decide(call, new AccessRequest.EndLogin(Tokens.hash(secret)));
     }
   }
 
@@ -233,7 +234,7 @@ public final class SessionApi {
       throw new ApiError(409, "no_session", "this request uses a token, so it has no session",
           "DELETE /api/v1/tokens/{token} revokes a token");
     }
-    StateChanges.decide(call, new Request.EndLogin(login.id()));
+    StateChanges.decide(call, new AccessRequest.EndLogin(login.id()));
     call.forgetLogin();
     call.answer(200, Call.object().put("ended", true));
   }
@@ -253,7 +254,7 @@ public final class SessionApi {
     AccountsApi.refuseWeak(name, newPassword);
     String before = verified(call, name, password);
     StateChanges.decide(call,
-        new Request.SetAccountPassword(name, before, passwords.hash(newPassword), login.id()));
+        new AccessRequest.SetAccountPassword(name, before, passwords.hash(newPassword), login.id()));
     call.answer(200, Call.object().put("account", call.caller().visibleName(name)));
   }
 }

@@ -30,8 +30,8 @@ import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Refusal;
-import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.RangeTables;
 import io.pika.manager.state.table.TableRecord;
 import java.util.List;
@@ -265,7 +265,7 @@ public final class BackupsApi {
     if (options.password() != null) {
       table.setPasswordHash(passwords.hash(options.password()));
     }
-    Request.Creation creation = options.creation(call.term(), table);
+    JobRequest.Creation creation = options.creation(call.term(), table);
     SelfService.checkCreation(call.caller(), creation);
     Limits limits = liveTable(call, backup).map(TableRecord::limits)
         .orElse(TenantCodec.decode(table.getTenancy()).limits());

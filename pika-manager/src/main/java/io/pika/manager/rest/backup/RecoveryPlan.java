@@ -12,7 +12,9 @@ import io.pika.manager.state.Draft;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Expected;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.TenantRequest;
 import io.pika.manager.state.rules.Decider;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,7 +29,7 @@ final class RecoveryPlan {
   private final Map<String, Group> byTenant = new TreeMap<>();
 
   /** One tenant's tables by prefix, and its creation if it does not exist. */
-  private record Group(Request.@Nullable CreateTenant creation, Map<String, Request.Order> tables) {}
+  private record Group(TenantRequest.@Nullable CreateTenant creation, Map<String, JobRequest> tables) {}
 
   /** A qualified new name chooses the tenant. Otherwise a table returns to its own. */
   RecoveryPlan(Call call, Catalog catalog, List<Catalog.Entry> entries, @Nullable String newName) {
@@ -47,9 +49,9 @@ final class RecoveryPlan {
     }
   }
 
-  private Request.@Nullable CreateTenant creation(Catalog catalog, Catalog.Entry entry, String tenant) {
+  private TenantRequest.@Nullable CreateTenant creation(Catalog catalog, Catalog.Entry entry, String tenant) {
     return call.term().state().tenant(tenant) == null && tenant.equals(entry.settings().getTenant().getName())
-        ? new Request.CreateTenant(catalog.tenantOf(entry), entry.settings().getTenantCreatedMs(),
+        ? new TenantRequest.CreateTenant(catalog.tenantOf(entry), entry.settings().getTenantCreatedMs(),
             call.term().serverless().sharing().hasDedicatedNodes() ? catalog.computeOfTenant(entry) : null)
         : null;
   }
@@ -59,23 +61,23 @@ final class RecoveryPlan {
     byTenant.values().forEach(this::check);
     Map<String, Long> jobs = new HashMap<>();
     for (Group group : byTenant.values()) {
-      Request.CreateTenant creation = group.creation();
+      TenantRequest.CreateTenant creation = group.creation();
       int tenant = creation == null ? Tenant.DEFAULT_ID : createWithoutPassword(creation);
-      for (Map.Entry<String, Request.Order> table : group.tables().entrySet()) {
+      for (Map.Entry<String, JobRequest> table : group.tables().entrySet()) {
         jobs.put(table.getKey(), StateChanges.decide(call, table.getValue()));
       }
       if (creation != null) {
         StateChanges.decide(call,
-            new Request.SetTenantPassword(tenant, creation.settings().passwordHash(), Expected.ANY));
+            new TenantRequest.SetTenantPassword(tenant, creation.settings().passwordHash(), Expected.ANY));
       }
     }
     return jobs;
   }
 
   /** A client that logged in before the tables are reserved would create empty databases in their place. */
-  private int createWithoutPassword(Request.CreateTenant creation) throws InterruptedException {
+  private int createWithoutPassword(TenantRequest.CreateTenant creation) throws InterruptedException {
     return (int) StateChanges.decide(call,
-        new Request.CreateTenant(creation.settings().withPasswordHash(""), creation.createdAtMs(),
+        new TenantRequest.CreateTenant(creation.settings().withPasswordHash(""), creation.createdAtMs(),
             creation.compute()));
   }
 

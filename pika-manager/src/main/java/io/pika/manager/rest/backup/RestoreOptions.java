@@ -10,7 +10,7 @@ import io.pika.manager.rest.serverless.InPlace;
 import io.pika.manager.rest.table.RaftApi;
 import io.pika.manager.rest.table.TablesApi;
 import io.pika.manager.rest.view.Views;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.table.Replication;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -42,7 +42,7 @@ record RestoreOptions(String name, @Nullable String at, @Nullable String passwor
     return options;
   }
 
-  Request.Creation creation(Term term, TableDescriptor.Builder table) {
+  JobRequest.Creation creation(Term term, TableDescriptor.Builder table) {
     if (Objects.requireNonNullElse(serverless, table.getServerless())) {
       if (log != null) {
         throw ApiError.badRequest("invalid_field", "log is for classic tables only",

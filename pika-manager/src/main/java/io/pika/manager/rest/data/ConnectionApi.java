@@ -16,7 +16,7 @@ import io.pika.manager.rest.table.UsersApi;
 import io.pika.manager.rest.view.Endpoint;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.access.TenantRecord;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.TenantRequest;
 import io.pika.manager.state.rules.TenantTables;
 import io.pika.manager.state.table.Names;
 import io.pika.manager.state.table.TableRecord;
@@ -73,7 +73,8 @@ public final class ConnectionApi {
     TenantRecord tenant = number.isPresent() ? call.term().state().tenant(TenantNames.tenantOf(name)) : null;
     if (tenant != null && call.caller().maySee(tenant.id()) && call.term().state().table(name) == null) {
       StateChanges.decide(call,
-          new Request.CreateDatabase(tenant.id(), number.getAsInt(), call.term().serverless().backends()));
+          new TenantRequest.CreateDatabase(tenant.id(), number.getAsInt(),
+              call.term().serverless().backends()));
     }
   }
 

@@ -5,7 +5,7 @@ import io.pika.core.rpc.BackupProto.BackupPolicy;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Caller;
 import io.pika.manager.state.access.TenantBounds;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.text.Plural;
 import java.time.Duration;
 import java.util.Map;
@@ -18,8 +18,8 @@ public final class SelfService {
 
   private SelfService() {}
 
-  public static void checkCreation(Caller caller, Request.Order creation) {
-    if (caller.isTenant() && !(creation instanceof Request.CreateServerlessTable)) {
+  public static void checkCreation(Caller caller, JobRequest creation) {
+    if (caller.isTenant() && !(creation instanceof JobRequest.CreateServerlessTable)) {
       throw refused("create a classic table");
     }
   }

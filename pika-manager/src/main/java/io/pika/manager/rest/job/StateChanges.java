@@ -8,6 +8,7 @@ import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Expected;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -51,13 +52,13 @@ public final class StateChanges {
   }
 
   /** 202 with the job while it runs, 200 when it is over within the time that the caller waits. */
-  public static void carryOut(Call call, Request.Order order) throws InterruptedException {
+  public static void carryOut(Call call, JobRequest order) throws InterruptedException {
     call.patience();
     awaitJob(call, decide(call, order));
   }
 
   /** The same, if the table's settings are still those that the caller has seen. */
-  public static void carryOut(Call call, Request.Order order, int table) throws InterruptedException {
+  public static void carryOut(Call call, JobRequest order, int table) throws InterruptedException {
     call.patience();
     awaitJob(call, decideIfUnchanged(call, order, table));
   }

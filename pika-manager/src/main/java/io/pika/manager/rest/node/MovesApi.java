@@ -24,6 +24,7 @@ import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.Move;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.state.text.Plural;
@@ -78,7 +79,7 @@ public final class MovesApi {
           "./pika slot list " + table.name() + " shows where the slots are");
     }
     StateChanges.carryOut(call,
-        new Request.MoveSlots(JobKind.MOVE_SLOTS, table.id(), table.name(), moves, origin));
+        new JobRequest.MoveSlots(JobKind.MOVE_SLOTS, table.id(), table.name(), moves, origin));
   }
 
   /** Else some would come and others go: the other job takes along what it has not handed over yet. */
@@ -111,7 +112,7 @@ public final class MovesApi {
       call.answer(200, plan(term, moves));
       return;
     }
-    StateChanges.carryOut(call, new Request.MoveSlots(JobKind.REBALANCE, 0,
+    StateChanges.carryOut(call, new JobRequest.MoveSlots(JobKind.REBALANCE, 0,
         names.isEmpty() ? "all tables" : names.size() == 1 ? names.getFirst() : names.size() + " tables",
         moves,
         StateChanges.origin(call, "rebalance " + names)));
@@ -128,7 +129,7 @@ public final class MovesApi {
       return;
     }
     StateChanges.carryOut(call,
-        new Request.DrainNode(node.id(), moves, StateChanges.origin(call, "drain node " + node.id())));
+        new JobRequest.DrainNode(node.id(), moves, StateChanges.origin(call, "drain node " + node.id())));
   }
 
   /** As the removal of a node, it is for administrators. */
@@ -154,7 +155,7 @@ public final class MovesApi {
       call.answer(200, plan(term, moves));
       return;
     }
-    StateChanges.carryOut(call, new Request.ReplaceNode(node.id(), by, moves, origin));
+    StateChanges.carryOut(call, new JobRequest.ReplaceNode(node.id(), by, moves, origin));
   }
 
   private static void checkZones(Term term, NodeRecord node, NodeRecord successor) {

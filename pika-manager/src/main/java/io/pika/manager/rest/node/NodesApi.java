@@ -10,6 +10,7 @@ import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import java.util.List;
 
@@ -47,7 +48,7 @@ public final class NodesApi {
           + node.info().clientPort(), "stop its process first, and wait for its lease to expire");
     }
     StateChanges.carryOut(call,
-        new Request.RemoveNode(node.id(), force ? Request.Loss.ACCEPTED : Request.Loss.REFUSED,
+        new JobRequest.RemoveNode(node.id(), force ? Request.Loss.ACCEPTED : Request.Loss.REFUSED,
             StateChanges.origin(call, "remove node " + node.id() + (force ? " force" : ""))));
   }
 

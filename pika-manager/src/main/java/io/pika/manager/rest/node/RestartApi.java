@@ -12,6 +12,7 @@ import io.pika.manager.state.access.AuditRecord;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.state.text.Plural;
@@ -67,7 +68,7 @@ public final class RestartApi {
           + String.join(", ", waiting.keySet().stream().limit(5).toList()),
           "too few other replicas are available; accept the pause with --accept-pause");
     }
-    StateChanges.carryOut(call, new Request.RestartNode(node.id(), origin));
+    StateChanges.carryOut(call, new JobRequest.RestartNode(node.id(), origin));
   }
 
   /** The one that leads, since no other knows who may ask for it; then the next one does. */

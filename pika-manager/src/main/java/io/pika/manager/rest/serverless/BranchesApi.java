@@ -21,7 +21,7 @@ import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.IdentityRequest;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import java.util.Map;
@@ -73,15 +73,15 @@ public final class BranchesApi {
     }
     TableRecord source = source(call);
     atMs.ifPresent(ms -> requireInWindow(call, source, ms));
-    Request.Creation branch = like(call, source, call.caller().qualifyBeside(source.name(), name),
+    JobRequest.Creation branch = like(call, source, call.caller().qualifyBeside(source.name(), name),
         password == null ? source.passwordHash() : passwords.hash(password), origin);
     StateChanges.carryOut(call, BranchTasks.branchOrder(source, branch, atMs.orElse(0), origin).with(Map.of(),
         InPlace.expiresAtMs(ttl, nowMs.getAsLong())));
   }
 
-  private static Request.Creation like(Call call, TableRecord source, String name, String passwordHash,
+  private static JobRequest.Creation like(Call call, TableRecord source, String name, String passwordHash,
       Origin origin) {
-    return new Request.CreateServerlessTable(name, source.slots(), passwordHash, source.crossSlot(),
+    return new JobRequest.CreateServerlessTable(name, source.slots(), passwordHash, source.crossSlot(),
         source.asServerless().suspendAfterMs(),
         source.asServerless().retentionMs(), call.term().serverless().backends(), origin);
   }

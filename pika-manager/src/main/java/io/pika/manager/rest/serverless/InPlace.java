@@ -7,8 +7,8 @@ import io.pika.manager.rest.http.JsonFields;
 import io.pika.manager.rest.input.Durations;
 import io.pika.manager.rest.job.StateChanges;
 import io.pika.manager.state.job.TaskState;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Refusal;
-import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.Exchanges;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
@@ -75,7 +75,7 @@ public record InPlace(@Nullable String keepAs, @Nullable String ttl) {
   }
 
   /** Runs the job, and answers with it. */
-  public void carryOut(Call call, Request.RestoreTable restore, TableRecord target, long nowMs)
+  public void carryOut(Call call, JobRequest.RestoreTable restore, TableRecord target, long nowMs)
       throws InterruptedException {
     Map<String, String> values = Map.of(Exchanges.REPLACES, Integer.toString(target.id()),
         TaskState.RESULT + "replaces", TenantNames.localOf(target.name()));

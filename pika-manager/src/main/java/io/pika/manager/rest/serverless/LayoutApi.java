@@ -11,7 +11,7 @@ import io.pika.manager.rest.job.StateChanges;
 import io.pika.manager.rest.view.ServerlessViews;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.request.ComputeRequest;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
@@ -35,7 +35,7 @@ public final class LayoutApi {
     body.end();
     Duration timeout = call.patience();
     int id = Lookup.table(call).id();
-    StateChanges.decide(call, new Request.Relocate(id, from, to, "requested by an operator"));
+    StateChanges.decide(call, new ServerlessRequest.Relocate(id, from, to, "requested by an operator"));
     TableRecord table = ServerlessApi.await(call, id, now -> !ServerlessViews.isRelocating(now), timeout);
     ServerlessApi.answer(call, table, ServerlessViews.isRelocating(table)
         ? call.term().serverless().layouts().waiting().getOrDefault(id,
@@ -59,6 +59,7 @@ public final class LayoutApi {
         .orElseThrow(() -> ApiError.badRequest("invalid_field",
             "readConsistency must be strong, session or eventual", ""));
     body.end();
-    ServerlessApi.change(call, new Request.SetReadConsistency(Lookup.table(call).id(), consistency));
+    ServerlessApi.change(call,
+        new ServerlessRequest.SetReadConsistency(Lookup.table(call).id(), consistency));
   }
 }

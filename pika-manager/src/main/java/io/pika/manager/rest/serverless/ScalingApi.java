@@ -14,7 +14,7 @@ import io.pika.manager.rest.input.SizeField;
 import io.pika.manager.rest.job.StateChanges;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.access.TenantBounds;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
@@ -49,7 +49,7 @@ public final class ScalingApi {
       SelfService.checkSize(bounds, before.min(), min);
       SelfService.checkSize(bounds, before.max(), max);
     }
-    StateChanges.decideIfUnchanged(call, new Request.SetScaling(table.id(), min, max), table.id());
+    StateChanges.decideIfUnchanged(call, new ServerlessRequest.SetScaling(table.id(), min, max), table.id());
     answer(call, Lookup.table(call.term(), Integer.toString(table.id())));
   }
 

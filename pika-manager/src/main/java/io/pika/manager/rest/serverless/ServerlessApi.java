@@ -14,6 +14,7 @@ import io.pika.manager.rest.view.CallerViews;
 import io.pika.manager.rest.view.ServerlessViews;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class ServerlessApi {
     call.refuseFields();
     Duration timeout = call.patience();
     int id = Lookup.table(call).id();
-    StateChanges.decide(call, new Request.SuspendTable(id));
+    StateChanges.decide(call, new ServerlessRequest.SuspendTable(id));
     // The request leaves the table suspending or suspended, so any other phase or a later epoch is a new activation.
     long epoch = current(call, id).epoch();
     Predicate<TableRecord> ended = table -> phase(table) != Phase.SUSPENDING || table.epoch() > epoch;
@@ -100,7 +101,7 @@ public final class ServerlessApi {
     JsonFields body = call.body();
     long suspendAfterMs = SuspendAfter.parseMs(body.text("suspendAfter"));
     body.end();
-    change(call, new Request.SetSuspendAfter(Lookup.table(call).id(), suspendAfterMs));
+    change(call, new ServerlessRequest.SetSuspendAfter(Lookup.table(call).id(), suspendAfterMs));
   }
 
   private static void setRetention(Call call) throws InterruptedException {
@@ -109,10 +110,10 @@ public final class ServerlessApi {
     long retentionMs = Durations.fieldMs("retention", body.text("retention"));
     body.end();
     SelfService.checkRetention(call.caller(), retentionMs);
-    change(call, new Request.SetRetention(Lookup.table(call).id(), retentionMs));
+    change(call, new ServerlessRequest.SetRetention(Lookup.table(call).id(), retentionMs));
   }
 
-  static void change(Call call, Request.OfServerless setting) throws InterruptedException {
+  static void change(Call call, ServerlessRequest setting) throws InterruptedException {
     change(call, setting.table(), setting);
   }
 

@@ -6,8 +6,8 @@ import io.pika.manager.rest.body.WalRecoveryBody;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.job.StateChanges;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Refusal;
-import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,12 +39,13 @@ final class WalRecoveryApi {
     int id = allowedPlan(call).group().id();
     for (TableRecord table : call.term().state().serverless().assigned()) {
       if (table.asServerless().walGroup() == id) {
-        StateChanges.decide(call, new Request.AbortActivation(table.id()));
+        StateChanges.decide(call, new PlacementRequest.AbortActivation(table.id()));
       }
     }
     WalRecoveryPlan plan = allowedPlan(call);
     WalRecoveryBody report = view(call, plan);
-    StateChanges.decide(call, new Request.RecoverWalGroup(plan.group(), plan.survivor().orElseThrow()));
+    StateChanges.decide(call,
+        new PlacementRequest.RecoverWalGroup(plan.group(), plan.survivor().orElseThrow()));
     LOG.warn("WAL group {} continues from node {}; writes after {} may be missing from the tables {}", id,
         report.survivor(), report.missingAfter(), report.tables());
     boolean done = call.term().controller().await(() -> !group(call).recovery().isRunning(), timeout);

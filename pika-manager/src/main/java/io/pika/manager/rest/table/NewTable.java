@@ -11,7 +11,7 @@ import io.pika.manager.rest.input.Durations;
 import io.pika.manager.rest.input.SuspendAfter;
 import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.job.JobRecord.Origin;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.rules.RaftTables;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableRecord;
@@ -69,18 +69,18 @@ record NewTable(String name, int slots, @Nullable String password, @Nullable Cro
         keyRanges);
   }
 
-  Request.Order order(Term term, String passwordHash, Origin origin) {
+  JobRequest order(Term term, String passwordHash, Origin origin) {
     CrossSlot mode = crossSlot == null
         ? CrossSlot.defaultAt(term.state().config().featureLevel())
         : crossSlot;
     if (keyRanges != null) {
-      return new Request.CreateRangeTable(
-          new Request.CreateTable(name, slots, passwordHash, mode, replication, origin), keyRanges,
+      return new JobRequest.CreateRangeTable(
+          new JobRequest.CreateTable(name, slots, passwordHash, mode, replication, origin), keyRanges,
           origin);
     }
     return suspendAfterMs == null
-        ? new Request.CreateTable(name, slots, passwordHash, mode, replication, origin)
-        : new Request.CreateServerlessTable(name, slots, passwordHash, mode, suspendAfterMs, retentionMs,
+        ? new JobRequest.CreateTable(name, slots, passwordHash, mode, replication, origin)
+        : new JobRequest.CreateServerlessTable(name, slots, passwordHash, mode, suspendAfterMs, retentionMs,
             term.serverless().backends(), origin);
   }
 

@@ -18,7 +18,7 @@ import io.pika.manager.rest.job.StateChanges;
 import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.job.JobRecord.Origin;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.rules.RangeTables;
 import io.pika.manager.state.table.TableRecord;
 import java.util.List;
@@ -100,7 +100,7 @@ public final class RangesApi {
     if (!StateChanges.answerRepeated(call, origin)) {
       TableRecord table = Lookup.table(call);
       StateChanges.carryOut(call,
-          new Request.ChangeRanges(table.id(), change.of(call.term(), table, at), origin));
+          new JobRequest.ChangeRanges(table.id(), change.of(call.term(), table, at), origin));
     }
   }
 
@@ -130,7 +130,7 @@ public final class RangesApi {
         body.integer("splitOps", (int) now.splitOps())));
     body.end();
     StateChanges.carryOut(call,
-        new Request.SetBalancing(table.id(), policy,
+        new JobRequest.SetBalancing(table.id(), policy,
             StateChanges.origin(call, "balance " + table.id() + " " + policy)));
   }
 

@@ -9,7 +9,8 @@ import io.pika.manager.state.Change;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.Decision;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.JobRequest;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import java.util.Map;
@@ -23,11 +24,11 @@ final class TablePreview {
   private TablePreview() {}
 
   static ObjectNode of(Term term, NewTable create) {
-    Request.Order order = create.order(term, "", Origin.MANAGER);
+    JobRequest order = create.order(term, "", Origin.MANAGER);
     if (term.controller().tryOut(order) instanceof Decision.Rejected rejected) {
       throw ApiError.of(rejected.refusal());
     }
-    boolean serverless = order instanceof Request.CreateServerlessTable;
+    boolean serverless = order instanceof JobRequest.CreateServerlessTable;
     List<SlotRange> ranges = serverless
         ? List.of()
         : term.controller().placement(create.slots(), create.replication());
@@ -52,7 +53,7 @@ final class TablePreview {
   }
 
   /** Copies only: a change of their number changes no leader. */
-  static ObjectNode of(Term term, Request.SetReplication set) {
+  static ObjectNode of(Term term, JobRequest.SetReplication set) {
     TableRecord wanted = switch (term.controller().tryOut(set)) {
       case Decision.Rejected rejected -> throw ApiError.of(rejected.refusal());
       case Decision.Accepted accepted -> accepted.changes().stream()
@@ -61,7 +62,7 @@ final class TablePreview {
     };
     Map<Integer, Integer> held = new TreeMap<>();
     int slots = 0;
-    for (Request.Reshaped change : term.controller().reshaping(wanted)) {
+    for (Step.Reshaped change : term.controller().reshaping(wanted)) {
       SlotRange before = change.before();
       // One that is to go becomes a learner first.
       List<Integer> going = change.after().learners().stream()

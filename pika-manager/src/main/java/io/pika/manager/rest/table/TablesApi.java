@@ -26,7 +26,7 @@ import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.Decision;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
@@ -232,7 +232,7 @@ public final class TablesApi {
       if (serverless != null) {
         requireNoReader(call, serverless.storage().prefix());
       }
-      return new Request.DropTable(id, origin);
+      return new JobRequest.DropTable(id, origin);
     });
   }
 
@@ -250,7 +250,7 @@ public final class TablesApi {
     JsonFields body = call.body();
     String name = body.text("name");
     body.end();
-    order(call, "rename to " + name, (table, origin) -> new Request.RenameTable(table,
+    order(call, "rename to " + name, (table, origin) -> new JobRequest.RenameTable(table,
         call.caller().qualifyBeside(Lookup.table(call).name(), name), origin));
   }
 
@@ -260,13 +260,13 @@ public final class TablesApi {
     String password = body.text("password");
     body.end();
     String hash = passwords.hash(password);
-    order(call, "set password", (table, origin) -> new Request.SetPassword(table, hash, origin));
+    order(call, "set password", (table, origin) -> new JobRequest.SetPassword(table, hash, origin));
   }
 
   private static void removePassword(Call call) throws InterruptedException {
     call.allowQuery("wait");
     call.refuseBody();
-    order(call, "remove password", Request.RemovePassword::new);
+    order(call, "remove password", JobRequest.RemovePassword::new);
   }
 
   private static void setCrossSlot(Call call) throws InterruptedException {
@@ -275,7 +275,7 @@ public final class TablesApi {
     CrossSlot crossSlot = crossSlot(body.text("crossSlot"));
     body.end();
     order(call, "cross-slot " + Views.word(crossSlot),
-        (table, origin) -> new Request.SetCrossSlot(table, crossSlot, origin));
+        (table, origin) -> new JobRequest.SetCrossSlot(table, crossSlot, origin));
   }
 
   /** What is not given stays as it is. */
@@ -289,23 +289,24 @@ public final class TablesApi {
     Replication wanted = new Replication(replicas, word == null ? now.acks() : acks(word), now.log());
     if (call.flag("dry-run")) {
       call.answer(200, TablePreview.of(call.term(),
-          new Request.SetReplication(Lookup.table(call).id(), wanted, Origin.MANAGER)));
+          new JobRequest.SetReplication(Lookup.table(call).id(), wanted, Origin.MANAGER)));
       return;
     }
     order(call, "replicas " + replicas + " acks " + Views.acks(wanted.acks()),
-        (table, origin) -> new Request.SetReplication(table, wanted, origin));
+        (table, origin) -> new JobRequest.SetReplication(table, wanted, origin));
   }
 
   private static void doubleSlots(Call call) throws InterruptedException {
     call.allowQuery("wait", "dry-run");
     call.refuseFields();
     if (!call.flag("dry-run")) {
-      order(call, "double slots", Request.DoubleSlots::new);
+      order(call, "double slots", JobRequest.DoubleSlots::new);
       return;
     }
     TableRecord table = Lookup.table(call);
     if (call.term().controller()
-        .tryOut(new Request.DoubleSlots(table.id(), Origin.MANAGER)) instanceof Decision.Rejected refused) {
+        .tryOut(
+            new JobRequest.DoubleSlots(table.id(), Origin.MANAGER)) instanceof Decision.Rejected refused) {
       throw ApiError.of(refused.refusal());
     }
     ObjectNode json = Call.object().put("table", table.name()).put("slots", table.slots()).put("slotsAfter",
@@ -342,17 +343,17 @@ public final class TablesApi {
   private static void block(Call call) throws InterruptedException {
     call.allowQuery("wait");
     call.refuseFields();
-    order(call, "block", Request.BlockTable::new);
+    order(call, "block", JobRequest.BlockTable::new);
   }
 
   private static void unblock(Call call) throws InterruptedException {
     call.allowQuery("wait");
     call.refuseFields();
-    order(call, "unblock", Request.UnblockTable::new);
+    order(call, "unblock", JobRequest.UnblockTable::new);
   }
 
   /** @param what is ordered, without secrets; together with the table it tells one order from another */
-  private static void order(Call call, String what, BiFunction<Integer, Origin, Request.Order> order)
+  private static void order(Call call, String what, BiFunction<Integer, Origin, JobRequest> order)
       throws InterruptedException {
     Origin origin = StateChanges.origin(call, what + " " + call.path("table"));
     if (!StateChanges.answerRepeated(call, origin)) {

@@ -30,6 +30,7 @@ import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.request.ComputeRequest;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.TenantRequest;
 import io.pika.manager.state.rules.SharedDatabases;
 import io.pika.manager.state.rules.TenantTables;
 import io.pika.manager.state.table.ComputeClass;
@@ -109,7 +110,7 @@ public final class TenantsApi {
     body.end();
     String hash = generated != null ? generated.hash() : password == null ? "" : passwords.hash(password);
     StateChanges.decide(call,
-        new Request.CreateTenant(new Tenant(0, name, hash, limits, allowList, shared), 0, compute));
+        new TenantRequest.CreateTenant(new Tenant(0, name, hash, limits, allowList, shared), 0, compute));
     // A gateway that does not know the tenant yet would spend a slow hash on its first login. Without a password there is none.
     if (!hash.isEmpty()) {
       awaitNodes(call);
@@ -154,7 +155,7 @@ public final class TenantsApi {
         id == Tenant.DEFAULT_ID && compute != null && limits.isEmpty() && allowList == null && !switches
             && bounds == null
                 ? new ComputeRequest.SetDefaultCompute(compute)
-                : new Request.UpdateTenant(id, limits, allowList, compute, bounds, call.expected()));
+                : new TenantRequest.UpdateTenant(id, limits, allowList, compute, bounds, call.expected()));
     if (switches) {
       new AttachmentCopies(call.term().state(), request -> StateChanges.decide(call, request))
           .shareDatabases(id, shared.get());
@@ -192,7 +193,7 @@ public final class TenantsApi {
     Passwords.Generated generated = generated(body);
     String password = generated == null ? body.text("password") : generated.password();
     body.end();
-    StateChanges.decide(call, new Request.SetTenantPassword(Lookup.tenant(call).id(),
+    StateChanges.decide(call, new TenantRequest.SetTenantPassword(Lookup.tenant(call).id(),
         generated == null ? passwords.hash(password) : generated.hash(), call.expected()));
     awaitNodes(call);
     answer(call, 200, Lookup.tenant(call), generated);
@@ -201,7 +202,7 @@ public final class TenantsApi {
   private static void removePassword(Call call) throws InterruptedException {
     call.allowQuery();
     call.refuseBody();
-    change(call, new Request.SetTenantPassword(Lookup.tenant(call).id(), "", call.expected()));
+    change(call, new TenantRequest.SetTenantPassword(Lookup.tenant(call).id(), "", call.expected()));
   }
 
   private static void change(Call call, Request request) throws InterruptedException {
@@ -217,7 +218,7 @@ public final class TenantsApi {
     Request.Loss loss = call.flag("force") ? Request.Loss.ACCEPTED : Request.Loss.REFUSED;
     TenantRecord tenant = Lookup.tenant(call);
     if (!tenant.deleting()) {
-      StateChanges.decide(call, new Request.DeleteTenant(tenant.id(), loss, call.expected()));
+      StateChanges.decide(call, new TenantRequest.DeleteTenant(tenant.id(), loss, call.expected()));
     }
     boolean gone = call.term().controller().await(() -> call.term().state().tenant(tenant.id()) == null,
         timeout);
@@ -229,7 +230,7 @@ public final class TenantsApi {
     call.allowQuery();
     Map<String, Long> limits = limits(call.body(), Limits.NONE.tableLimitsByName().keySet());
     int id = Lookup.table(call).id();
-    StateChanges.decideIfUnchanged(call, new Request.SetTableLimits(id, limits), id);
+    StateChanges.decideIfUnchanged(call, new TenantRequest.SetTableLimits(id, limits), id);
     awaitNodes(call);
     TableRecord table = Lookup.table(call, Integer.toString(id));
     call.answerVersion(table.settingsVersion());

@@ -4,7 +4,7 @@ import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.state.table.ComputePolicy;
 
 /** Changes to compute classes and shared nodes. All are idempotent. */
-public sealed interface ComputeRequest extends Request.OfCompute {
+public sealed interface ComputeRequest extends Request {
   /** The class that new tenants, and new tables of the default tenant, start with. */
   record SetDefaultCompute(ComputeClass setting) implements ComputeRequest {}
 

@@ -5,7 +5,7 @@ import io.pika.core.model.Regions;
 import io.pika.manager.state.cluster.Rollout;
 
 /** Changes to the {@link Rollout}, the {@link Regions} and the object store's identity. All are idempotent. */
-public sealed interface DeploymentRequest extends Request.OfDeployment {
+public sealed interface DeploymentRequest extends Request {
   record AddRevision(Rollout.Revision revision) implements DeploymentRequest {}
 
   record RemoveRevision(String name) implements DeploymentRequest {}

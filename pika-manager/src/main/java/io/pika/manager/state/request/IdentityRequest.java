@@ -1,7 +1,7 @@
 package io.pika.manager.state.request;
 
 /** Changes to what a table is to its clients, and for how long. All need feature level 3. */
-public sealed interface IdentityRequest extends Request.OfIdentity {
+public sealed interface IdentityRequest extends Request {
   /** Has gateways hold the requests for the tables that a restore in place or a swap is about to exchange. */
   record HoldTables(long job) implements IdentityRequest {}
 

@@ -6,10 +6,10 @@ import io.pika.manager.state.StateView;
 import io.pika.manager.state.access.AccountRecord;
 import io.pika.manager.state.access.LoginRecord;
 import io.pika.manager.state.access.TokenRecord;
+import io.pika.manager.state.request.AccessRequest;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Expected;
 import io.pika.manager.state.request.Refusal;
-import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.Names;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,24 +29,24 @@ final class AccessChanges {
 
   private AccessChanges() {}
 
-  static Decision decide(StateView state, Request.OfAccess request, long nowMs) {
+  static Decision decide(StateView state, AccessRequest request, long nowMs) {
     return switch (request) {
-      case Request.PutAccount put ->
+      case AccessRequest.PutAccount put ->
         MemoryAdmission.ofTenant(state, TenantNames.tenantOf(put.name()), put(state, put, nowMs));
-      case Request.SetAccountPassword set -> setPassword(state, set, nowMs);
-      case Request.RemoveAccount remove -> remove(state, remove);
-      case Request.BeginLogin begin -> begin(state, begin, nowMs);
-      case Request.KeepLogin keep -> keep(state, keep, nowMs);
-      case Request.EndLogins end -> state.access().account(end.account()) == null
+      case AccessRequest.SetAccountPassword set -> setPassword(state, set, nowMs);
+      case AccessRequest.RemoveAccount remove -> remove(state, remove);
+      case AccessRequest.BeginLogin begin -> begin(state, begin, nowMs);
+      case AccessRequest.KeepLogin keep -> keep(state, keep, nowMs);
+      case AccessRequest.EndLogins end -> state.access().account(end.account()) == null
           ? rejected(Refusal.notFound("account_not_found", "there is no account " + end.account(), ""))
           : new Decision.Accepted(loggedOut(state, login -> login.account().equals(end.account())), 0);
-      case Request.EndLogin end -> state.access().login(end.id()) == null
+      case AccessRequest.EndLogin end -> state.access().login(end.id()) == null
           ? new Decision.Accepted(List.of(), 0)
           : new Decision.Accepted(List.of(new Change.LoginGone(end.id())), 0);
     };
   }
 
-  private static Decision put(StateView state, Request.PutAccount put, long nowMs) {
+  private static Decision put(StateView state, AccessRequest.PutAccount put, long nowMs) {
     if (!Names.isQualifiedName(put.name())) {
       return rejected(Refusal.invalid("invalid_name", "invalid account name", Names.RULE));
     }
@@ -80,7 +80,7 @@ final class AccessChanges {
   }
 
   /** The login that it was asked for by stays. */
-  private static Decision setPassword(StateView state, Request.SetAccountPassword set, long nowMs) {
+  private static Decision setPassword(StateView state, AccessRequest.SetAccountPassword set, long nowMs) {
     AccountRecord before = state.access().account(set.name());
     if (before == null || !before.passwordHash().equals(set.hashBefore())) {
       return rejected(Expected.changed("the account " + set.name()));
@@ -92,7 +92,7 @@ final class AccessChanges {
     return new Decision.Accepted(changes, after.changedAtMs());
   }
 
-  private static Decision remove(StateView state, Request.RemoveAccount remove) {
+  private static Decision remove(StateView state, AccessRequest.RemoveAccount remove) {
     AccountRecord before = state.access().account(remove.name());
     if (before == null) {
       return rejected(Refusal.notFound("account_not_found", "there is no account " + remove.name(), ""));
@@ -111,7 +111,7 @@ final class AccessChanges {
   }
 
   /** What the password was compared with, or the token, may have changed since. */
-  private static Decision begin(StateView state, Request.BeginLogin begin, long nowMs) {
+  private static Decision begin(StateView state, AccessRequest.BeginLogin begin, long nowMs) {
     if (!isStillRight(state, begin, nowMs)) {
       return rejected(new Refusal(Refusal.Kind.UNAVAILABLE, "account_changed",
           "the account was changed during the login", "log in again"));
@@ -144,7 +144,7 @@ final class AccessChanges {
         Comparator.comparingLong(LoginRecord::createdAtMs).thenComparing(LoginRecord::id));
   }
 
-  private static boolean isStillRight(StateView state, Request.BeginLogin begin, long nowMs) {
+  private static boolean isStillRight(StateView state, AccessRequest.BeginLogin begin, long nowMs) {
     if (begin.token() != 0) {
       TokenRecord token = state.token(begin.token());
       return token != null && !token.isExpired(nowMs);
@@ -153,7 +153,7 @@ final class AccessChanges {
     return account != null && account.passwordHash().equals(begin.passwordHash());
   }
 
-  private static Decision keep(StateView state, Request.KeepLogin keep, long nowMs) {
+  private static Decision keep(StateView state, AccessRequest.KeepLogin keep, long nowMs) {
     LoginRecord login = state.access().login(keep.id());
     return login == null || login.isOver(nowMs) || !login.isDue(nowMs)
         ? new Decision.Accepted(List.of(), 0)

@@ -12,8 +12,9 @@ import io.pika.core.model.TableState;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Refusal;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,7 @@ final class Activations {
 
   private Activations() {}
 
-  static Decision wake(StateView state, TableRecord table, Request.WakeTable wake) {
+  static Decision wake(StateView state, TableRecord table, ServerlessRequest.WakeTable wake) {
     if (table.state() == TableState.CREATING) {
       return new Decision.Rejected(Refusal.conflict("table_not_ready",
           "table " + table.name() + " is being restored", "wait until its job is done"));
@@ -75,7 +76,7 @@ final class Activations {
         inPhase(table, Phase.SUSPENDING, "").with(writersOnly));
   }
 
-  static Decision advance(StateView state, Request.AdvanceActivation report) {
+  static Decision advance(StateView state, PlacementRequest.AdvanceActivation report) {
     TableRecord table = state.table(report.table());
     return table == null
         ? NOTHING
@@ -133,7 +134,7 @@ final class Activations {
                 .with(table.layout().withPending(Layouts.except(pending, node))));
   }
 
-  static Decision end(StateView state, Request.EndActivation end) {
+  static Decision end(StateView state, PlacementRequest.EndActivation end) {
     TableRecord table = state.table(end.table());
     return table == null
         ? NOTHING
@@ -144,7 +145,7 @@ final class Activations {
 
   /** A waking table does not fail over: if loading it crashes nodes, it would use up the pool with no client waiting. */
   private static List<Change> end(StateView state, TableRecord table, SlotRange lost,
-      Request.EndActivation end) {
+      PlacementRequest.EndActivation end) {
     Phase phase = table.asServerless().phase();
     Optional<Integer> successor = end.pool().successor(state, table, lost);
     return phase == Phase.ACTIVE && successor.isPresent()
@@ -157,7 +158,7 @@ final class Activations {
         .filter(range -> range.epoch() == epoch && range.leader() != SlotRange.NO_LEADER).findFirst();
   }
 
-  static Decision removeCompute(StateView state, Request.RemoveCompute remove) {
+  static Decision removeCompute(StateView state, PlacementRequest.RemoveCompute remove) {
     return state.node(remove.node()) == null || !state.tablesOfCompute(remove.node()).isEmpty()
         ? NOTHING
         : new Decision.Accepted(List.of(new Change.NodeGone(remove.node())), remove.node());

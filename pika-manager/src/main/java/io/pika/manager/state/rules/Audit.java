@@ -6,6 +6,7 @@ import io.pika.manager.state.StateView;
 import io.pika.manager.state.access.AuditRecord;
 import io.pika.manager.state.cluster.Counters;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,10 +97,10 @@ final class Audit {
 
   /** SetPassword is "set-password". */
   private static String word(Request request) {
-    if (request instanceof Request.RestoreTable restore) {
+    if (request instanceof JobRequest.RestoreTable restore) {
       return AuditFacts.word(restore.kind());
     }
-    if (request instanceof Request.StartTask start) {
+    if (request instanceof JobRequest.StartTask start) {
       return AuditFacts.word(start.kind());
     }
     return request.getClass().getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);

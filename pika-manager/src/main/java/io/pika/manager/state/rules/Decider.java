@@ -21,13 +21,20 @@ import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.AccessRequest;
 import io.pika.manager.state.request.ComputeRequest;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.DeploymentRequest;
 import io.pika.manager.state.request.Expected;
 import io.pika.manager.state.request.IdentityRequest;
+import io.pika.manager.state.request.JobRequest;
+import io.pika.manager.state.request.LeadershipRequest;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
+import io.pika.manager.state.request.Step;
+import io.pika.manager.state.request.TenantRequest;
 import io.pika.manager.state.table.Names;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableRecord;
@@ -46,29 +53,29 @@ public final class Decider {
 
   public static Decision decide(StateView state, Request request, long nowMs) {
     return switch (request) {
-      case Request.Order order -> decideOrder(state, order, nowMs);
-      case Request.Step step -> JobSteps.decide(state, step, nowMs);
+      case JobRequest order -> decideOrder(state, order, nowMs);
+      case Step step -> JobSteps.decide(state, step, nowMs);
       case Request.RegisterNode register -> Registration.decide(state, register, nowMs);
-      case Request.OfServerless change -> ServerlessTables.change(state, change);
-      case Request.ChangeLayout change -> Layouts.decide(state, change);
-      case Request.AssignStorage assign -> ServerlessTables.assignStorage(state, assign);
-      case Request.AdvanceActivation advance -> Activations.advance(state, advance);
-      case Request.EndActivation end -> Activations.end(state, end);
-      case Request.RemoveCompute remove -> Activations.removeCompute(state, remove);
-      case Request.PutWalGroup put -> WalGroups.put(state, put.group());
-      case Request.RecoverWalGroup recover -> WalGroups.recover(state, recover);
-      case Request.AbortActivation abort -> WalGroups.abortActivation(state, abort);
+      case ServerlessRequest change -> ServerlessTables.change(state, change);
+      case PlacementRequest.ChangeLayout change -> Layouts.decide(state, change);
+      case PlacementRequest.AssignStorage assign -> ServerlessTables.assignStorage(state, assign);
+      case PlacementRequest.AdvanceActivation advance -> Activations.advance(state, advance);
+      case PlacementRequest.EndActivation end -> Activations.end(state, end);
+      case PlacementRequest.RemoveCompute remove -> Activations.removeCompute(state, remove);
+      case PlacementRequest.PutWalGroup put -> WalGroups.put(state, put.group());
+      case PlacementRequest.RecoverWalGroup recover -> WalGroups.recover(state, recover);
+      case PlacementRequest.AbortActivation abort -> WalGroups.abortActivation(state, abort);
       case Request.KeysChanged _ ->
         new Decision.Accepted(List.of(new Change.ConfigPut(state.config().withNextKeyEpoch())), 0);
       case DeploymentRequest change -> new DeploymentChanges(state).decide(change);
       case ComputeRequest change -> ComputeChanges.decide(state, change, nowMs);
       case IdentityRequest change -> IdentityChanges.decide(state, change);
       case Request.FinalizeUpgrade upgrade -> FeatureLevels.finalizeUpgrade(state, upgrade);
-      case Request.Depose depose -> Elections.depose(state, depose);
-      case Request.Elect elect -> Elections.elect(state, elect);
-      case Request.HandOver handOver -> LeadershipTransfers.decide(state, handOver);
-      case Request.Vacate vacate -> LeadershipTransfers.vacate(state, vacate);
-      case Request.ChangeRaftRanges change -> RaftTables.change(state, change);
+      case LeadershipRequest.Depose depose -> Elections.depose(state, depose);
+      case LeadershipRequest.Elect elect -> Elections.elect(state, elect);
+      case LeadershipRequest.HandOver handOver -> LeadershipTransfers.decide(state, handOver);
+      case LeadershipRequest.Vacate vacate -> LeadershipTransfers.vacate(state, vacate);
+      case LeadershipRequest.ChangeRaftRanges change -> RaftTables.change(state, change);
       case Request.PrioritizeJob choice -> Moving.prioritize(state, choice);
       case Request.HoldJob hold -> Moving.hold(state, hold, nowMs);
       case Request.UndrainNode undrain -> Moving.undrain(state, undrain);
@@ -86,14 +93,14 @@ public final class Decider {
       case Request.Recorded recorded -> Audit.decide(state, recorded, nowMs);
       case Request.Note note -> new Decision.Accepted(List.of(), 0);
       case Request.Barrier _ -> new Decision.Accepted(List.of(), 0);
-      case Request.OfTenant about -> Tenants.decide(state, about, nowMs);
-      case Request.OfAccess about -> AccessChanges.decide(state, about, nowMs);
+      case TenantRequest about -> Tenants.decide(state, about, nowMs);
+      case AccessRequest about -> AccessChanges.decide(state, about, nowMs);
       case Request.ChangeAttachments change -> AttachmentChanges.decide(state, change);
     };
   }
 
   /** The same key again gives the job it gave before. */
-  private static Decision decideOrder(StateView state, Request.Order order, long nowMs) {
+  private static Decision decideOrder(StateView state, JobRequest order, long nowMs) {
     Origin origin = order.origin();
     JobRecord known = origin.requestId().isEmpty() ? null : state.jobOfRequest(origin.requestId());
     if (known != null) {
@@ -108,25 +115,25 @@ public final class Decider {
       return rejected(busy);
     }
     return switch (order) {
-      case Request.CreateTable create ->
+      case JobRequest.CreateTable create ->
         TenantTables.admit(state, create(state, create, nowMs), Tenancy.DEFAULT);
-      case Request.CreateServerlessTable create ->
+      case JobRequest.CreateServerlessTable create ->
         TenantTables.admit(state, ServerlessTables.create(state, create, nowMs), Tenancy.DEFAULT);
-      case Request.CreateRangeTable create ->
+      case JobRequest.CreateRangeTable create ->
         TenantTables.admit(state, RangeTables.create(state, create, nowMs), Tenancy.DEFAULT);
-      case Request.RestoreTable restore ->
+      case JobRequest.RestoreTable restore ->
         TenantTables.admit(state, TaskJobs.restore(state, restore, nowMs), restore.inherited());
-      case Request.StartTask start -> TaskJobs.start(state, start, nowMs);
-      case Request.TableOrder table -> changeTable(state, table, nowMs);
-      case Request.RemoveNode remove -> removeNode(state, remove, nowMs);
-      case Request.MoveSlots move -> Moving.order(state, move, nowMs);
-      case Request.DrainNode drain -> Moving.drain(state, drain, nowMs);
-      case Request.ReplaceNode replace -> Moving.replace(state, replace, nowMs);
-      case Request.RestartNode restart -> Restarts.order(state, restart, nowMs);
+      case JobRequest.StartTask start -> TaskJobs.start(state, start, nowMs);
+      case JobRequest.TableOrder table -> changeTable(state, table, nowMs);
+      case JobRequest.RemoveNode remove -> removeNode(state, remove, nowMs);
+      case JobRequest.MoveSlots move -> Moving.order(state, move, nowMs);
+      case JobRequest.DrainNode drain -> Moving.drain(state, drain, nowMs);
+      case JobRequest.ReplaceNode replace -> Moving.replace(state, replace, nowMs);
+      case JobRequest.RestartNode restart -> Restarts.order(state, restart, nowMs);
     };
   }
 
-  private static Decision create(StateView state, Request.CreateTable create, long nowMs) {
+  private static Decision create(StateView state, JobRequest.CreateTable create, long nowMs) {
     return Names.isQualifiedName(create.name()) && Integer.bitCount(create.slots()) != 1
         ? rejected(invalidSlots(create.slots()))
         : createWithAnySlotCount(state, create, nowMs);
@@ -138,7 +145,7 @@ public final class Decider {
   }
 
   /** A restored table has the slot count of its source, which is no power of two after a cancelled split. */
-  static Decision createWithAnySlotCount(StateView state, Request.CreateTable create, long nowMs) {
+  static Decision createWithAnySlotCount(StateView state, JobRequest.CreateTable create, long nowMs) {
     if (!Names.isQualifiedName(create.name())) {
       return rejected(invalidName(create.name()));
     }
@@ -190,7 +197,8 @@ public final class Decider {
             "start more nodes first, or ask for fewer replicas");
   }
 
-  private static Decision.Accepted accept(StateView state, int id, Request.CreateTable create, long nowMs) {
+  private static Decision.Accepted accept(StateView state, int id, JobRequest.CreateTable create,
+      long nowMs) {
     long version = state.nextVersion();
     long jobId = state.counters().nextJob();
     TableRecord table = new TableRecord(id, create.name(), create.slots(), TableState.CREATING, false,
@@ -215,7 +223,7 @@ public final class Decider {
     changes.add(new Change.ClusterPut(state.cluster().withDefaultTable()));
     if (state.table(0) == null && state.table(Names.DEFAULT_TABLE) == null) {
       changes.addAll(accept(state, 0,
-          new Request.CreateTable(Names.DEFAULT_TABLE, DEFAULT_TABLE_SLOTS, "",
+          new JobRequest.CreateTable(Names.DEFAULT_TABLE, DEFAULT_TABLE_SLOTS, "",
               CrossSlot.defaultAt(state.config().featureLevel()), Replication.NONE, Origin.MANAGER),
           nowMs)
           .changes());
@@ -223,36 +231,37 @@ public final class Decider {
     return new Decision.Accepted(changes, 0);
   }
 
-  private static Decision changeTable(StateView state, Request.TableOrder order, long nowMs) {
+  private static Decision changeTable(StateView state, JobRequest.TableOrder order, long nowMs) {
     TableRecord table = state.table(order.table());
     if (table == null || table.state() == TableState.DROPPING) {
       return rejected(Refusal.notFound("table_not_found", "there is no table with id " + order.table(), ""));
     }
     if (table.isServerless()
-        && (order instanceof Request.SetReplication || order instanceof Request.DoubleSlots)) {
+        && (order instanceof JobRequest.SetReplication || order instanceof JobRequest.DoubleSlots)) {
       return rejected(ServerlessTables.classicOnly(table));
     }
     long version = state.nextVersion();
     return switch (order) {
-      case Request.DropTable drop -> drop(state, table, drop, nowMs);
-      case Request.RenameTable rename -> rename(state, table, rename, nowMs);
-      case Request.SetPassword set -> changed(state, JobKind.SET_PASSWORD,
+      case JobRequest.DropTable drop -> drop(state, table, drop, nowMs);
+      case JobRequest.RenameTable rename -> rename(state, table, rename, nowMs);
+      case JobRequest.SetPassword set -> changed(state, JobKind.SET_PASSWORD,
           table.withPasswordHash(set.passwordHash(), version), set.origin(), nowMs);
-      case Request.RemovePassword remove -> changed(state, JobKind.REMOVE_PASSWORD,
+      case JobRequest.RemovePassword remove -> changed(state, JobKind.REMOVE_PASSWORD,
           table.withPasswordHash("", version), remove.origin(), nowMs);
-      case Request.BlockTable block -> changed(state, JobKind.BLOCK_TABLE, table.withBlocked(true, version),
-          block.origin(), nowMs);
-      case Request.UnblockTable unblock -> changed(state, JobKind.UNBLOCK_TABLE,
+      case JobRequest.BlockTable block ->
+        changed(state, JobKind.BLOCK_TABLE, table.withBlocked(true, version),
+            block.origin(), nowMs);
+      case JobRequest.UnblockTable unblock -> changed(state, JobKind.UNBLOCK_TABLE,
           table.withBlocked(false, version), unblock.origin(), nowMs);
-      case Request.SetReplication set -> Reshaping.order(state, table, set, nowMs);
-      case Request.DoubleSlots twice -> SlotSplits.order(state, table, twice, nowMs);
-      case Request.ChangeRanges change -> RangeTables.order(state, table, change, nowMs);
-      case Request.SetBalancing set -> RangeTables.setPolicy(state, table, set, nowMs);
-      case Request.SetCrossSlot set -> setCrossSlot(state, table, set, nowMs);
+      case JobRequest.SetReplication set -> Reshaping.order(state, table, set, nowMs);
+      case JobRequest.DoubleSlots twice -> SlotSplits.order(state, table, twice, nowMs);
+      case JobRequest.ChangeRanges change -> RangeTables.order(state, table, change, nowMs);
+      case JobRequest.SetBalancing set -> RangeTables.setPolicy(state, table, set, nowMs);
+      case JobRequest.SetCrossSlot set -> setCrossSlot(state, table, set, nowMs);
     };
   }
 
-  private static Decision setCrossSlot(StateView state, TableRecord table, Request.SetCrossSlot set,
+  private static Decision setCrossSlot(StateView state, TableRecord table, JobRequest.SetCrossSlot set,
       long nowMs) {
     Refusal refusal = set.crossSlot() == CrossSlot.SERVE && table.keyRanges() != null
         ? RangeTables.noCrossSlot()
@@ -263,7 +272,8 @@ public final class Decider {
             set.origin(), nowMs);
   }
 
-  private static Decision rename(StateView state, TableRecord table, Request.RenameTable rename, long nowMs) {
+  private static Decision rename(StateView state, TableRecord table, JobRequest.RenameTable rename,
+      long nowMs) {
     String name = rename.newName();
     JobRecord creating = state.lifeJob(table.id());
     if (creating != null && Exchanges.isExchange(creating) && table.state() == TableState.CREATING) {
@@ -304,7 +314,7 @@ public final class Decider {
    * A job that is still creating the table ends here; it has done what it was for if the table is ready, and only some
    * node was not told yet. A table that no node knows of is gone at once.
    */
-  static Decision.Accepted drop(StateView state, TableRecord table, Request.DropTable drop, long nowMs) {
+  static Decision.Accepted drop(StateView state, TableRecord table, JobRequest.DropTable drop, long nowMs) {
     List<Change> changes = new ArrayList<>();
     changes.add(new Change.CountersPut(state.counters().jobTaken()));
     JobRecord creating = state.lifeJob(table.id());
@@ -335,7 +345,7 @@ public final class Decider {
     return new Decision.Accepted(changes, job.id());
   }
 
-  private static Decision removeNode(StateView state, Request.RemoveNode remove, long nowMs) {
+  private static Decision removeNode(StateView state, JobRequest.RemoveNode remove, long nowMs) {
     NodeRecord node = state.node(remove.node());
     if (node == null) {
       return rejected(Refusal.notFound("node_not_found", "there is no node " + remove.node(), ""));

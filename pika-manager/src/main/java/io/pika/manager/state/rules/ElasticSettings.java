@@ -11,7 +11,7 @@ import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Refusal;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,8 @@ final class ElasticSettings {
 
   private ElasticSettings() {}
 
-  static Decision setReadConsistency(StateView state, TableRecord table, Request.SetReadConsistency set) {
+  static Decision setReadConsistency(StateView state, TableRecord table,
+      ServerlessRequest.SetReadConsistency set) {
     if (table.details().readConsistency() == set.consistency()) {
       return new Decision.Accepted(List.of(), table.id());
     }
@@ -33,7 +34,7 @@ final class ElasticSettings {
     return new Decision.Accepted(List.of(new Change.TablePut(after)), table.id());
   }
 
-  static Decision setBounds(StateView state, TableRecord table, Request.SetScaling set) {
+  static Decision setBounds(StateView state, TableRecord table, ServerlessRequest.SetScaling set) {
     Refusal refusal = boundsRefusal(table, set.min(), set.max());
     if (refusal != null) {
       return new Decision.Rejected(refusal);
@@ -68,14 +69,14 @@ final class ElasticSettings {
             "create the table with more --slots");
   }
 
-  static Decision resize(StateView state, TableRecord table, Request.Resize resize) {
+  static Decision resize(StateView state, TableRecord table, ServerlessRequest.Resize resize) {
     Serverless before = table.asServerless();
     Scaling resized = before.scaling().resized(resize.desired(), resize.reason());
     boolean applies = before.phase() == Phase.ACTIVE && !resized.desired().equals(before.scaling().desired());
     return ServerlessTables.put(state, table, applies ? before.with(resized) : before);
   }
 
-  static Decision relocate(StateView state, TableRecord table, Request.Relocate relocate) {
+  static Decision relocate(StateView state, TableRecord table, ServerlessRequest.Relocate relocate) {
     Refusal refusal = relocationRefusal(state, table, relocate);
     if (refusal != null) {
       return new Decision.Rejected(refusal);
@@ -91,7 +92,7 @@ final class ElasticSettings {
   }
 
   private static @Nullable Refusal relocationRefusal(StateView state, TableRecord table,
-      Request.Relocate relocate) {
+      ServerlessRequest.Relocate relocate) {
     if (table.asServerless().phase() != Phase.ACTIVE) {
       return Refusal.conflict("table_not_active", "table " + table.name() + " is not active",
           "it gets a new compute node when it wakes");

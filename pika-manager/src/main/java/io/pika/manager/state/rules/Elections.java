@@ -5,6 +5,7 @@ import io.pika.manager.state.Change;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.LeadershipRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.PreviousConfiguration;
 import io.pika.manager.state.table.TableRecord;
@@ -64,7 +65,7 @@ public final class Elections {
   }
 
   /** Ends the leadership of a process whose lease is over, for all slots with several replicas. */
-  static Decision depose(StateView state, Request.Depose depose) {
+  static Decision depose(StateView state, LeadershipRequest.Depose depose) {
     NodeRecord node = state.node(depose.node());
     return node == null || node.startedAtMs() != depose.process()
         ? NOTHING
@@ -75,14 +76,14 @@ public final class Elections {
    * New leaders for slots of one table. What has changed since the planner looked is left out: another epoch, or a process that
    * has restarted since it answered.
    */
-  static Decision elect(StateView state, Request.Elect elect) {
+  static Decision elect(StateView state, LeadershipRequest.Elect elect) {
     TableRecord table = state.table(elect.table());
     if (table == null || !table.isReplicated()) {
       return NOTHING;
     }
     long version = state.nextVersion();
     List<SlotRange> ranges = table.ranges();
-    for (Request.Elected elected : elect.elected()) {
+    for (LeadershipRequest.Elected elected : elect.elected()) {
       if (elected.voters().stream().allMatch(voter -> isThere(state, voter))) {
         ranges = elect(state, table, ranges, elected, version);
       }
@@ -100,7 +101,7 @@ public final class Elections {
   }
 
   /** A learner that was to go, and counted for the leader before, may be the only one that has all. */
-  private static boolean mayLead(TableRecord table, SlotRange range, Request.Elected elected) {
+  private static boolean mayLead(TableRecord table, SlotRange range, LeadershipRequest.Elected elected) {
     return range.replicas().contains(elected.leader()) && (!range.learners().contains(elected.leader())
         || table.earlier().stream().anyMatch(
             earlier -> earlier.isOf(elected.from()) && earlier.counting().contains(elected.leader())));
@@ -108,7 +109,7 @@ public final class Elections {
 
   /** Null: it cannot lead them. Of abandoned slots only the new leader's replica counts. */
   private static @Nullable SlotRange ledBy(StateView state, TableRecord table, SlotRange part,
-      Request.Elected elected, long version) {
+      LeadershipRequest.Elected elected, long version) {
     int leader = elected.leader();
     boolean isSalvage = isAbandoned(state, table, part) && isKept(state, leader);
     if (part.epoch() + 1 != elected.epoch() || !isContested(state, part)
@@ -122,7 +123,7 @@ public final class Elections {
   }
 
   private static List<SlotRange> elect(StateView state, TableRecord table, List<SlotRange> ranges,
-      Request.Elected elected, long version) {
+      LeadershipRequest.Elected elected, long version) {
     List<SlotRange> after = new ArrayList<>();
     for (SlotRange range : ranges) {
       int from = Math.max(range.from(), elected.from());

@@ -10,8 +10,8 @@ import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStep;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Refusal;
-import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.AttachmentKey;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
@@ -37,8 +37,8 @@ public final class Exchanges {
 
   private Exchanges() {}
 
-  public static Request.Order swapOrder(TableRecord first, int second, JobRecord.Origin origin) {
-    return new Request.StartTask(JobKind.SWAP_DATABASES, first.id(), first.name(),
+  public static JobRequest swapOrder(TableRecord first, int second, JobRecord.Origin origin) {
+    return new JobRequest.StartTask(JobKind.SWAP_DATABASES, first.id(), first.name(),
         Map.of(TENANT, Integer.toString(first.tenant()), FIRST, Integer.toString(first.database()), SECOND,
             Integer.toString(second)),
         origin);

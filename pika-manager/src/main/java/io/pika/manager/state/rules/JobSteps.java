@@ -10,7 +10,7 @@ import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.job.JobStep;
 import io.pika.manager.state.request.Decision;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,43 +25,43 @@ final class JobSteps {
 
   private JobSteps() {}
 
-  static Decision decide(StateView state, Request.Step step, long nowMs) {
+  static Decision decide(StateView state, Step step, long nowMs) {
     JobRecord job = state.job(step.job());
     if (job == null || !job.isRunning()) {
       return NOTHING;
     }
     return switch (step) {
-      case Request.OfTask report ->
+      case Step.OfTask report ->
         job.step() == JobStep.RUN ? TaskJobs.advance(state, job, report, nowMs) : NOTHING;
-      case Request.PlaceTable place -> place(state, job, place, nowMs);
-      case Request.MakeReady ready -> makeReady(state, job, nowMs);
-      case Request.RemoveTable remove -> removeTable(state, job, nowMs);
-      case Request.ForgetNode forget -> finished(state, job, new Change.NodeGone(job.subject()),
+      case Step.PlaceTable place -> place(state, job, place, nowMs);
+      case Step.MakeReady ready -> makeReady(state, job, nowMs);
+      case Step.RemoveTable remove -> removeTable(state, job, nowMs);
+      case Step.ForgetNode forget -> finished(state, job, new Change.NodeGone(job.subject()),
           job.step() == JobStep.REPLACE && state.slotsLed(job.subject()) == 0, nowMs);
-      case Request.FinishJob finish -> job.step() != JobStep.ANNOUNCE
+      case Step.FinishJob finish -> job.step() != JobStep.ANNOUNCE
           ? NOTHING
           : new Decision.Accepted(over(state, job.done(nowMs)), job.id());
-      case Request.ReplaceRanges replace -> replace(state, job, replace);
-      case Request.Reshape reshape -> Reshaping.reshape(state, job, reshape);
-      case Request.SettleReplicas settle -> Reshaping.settle(state, job, settle);
-      case Request.EndEvacuation end -> job.step() != JobStep.EVACUATE
+      case Step.ReplaceRanges replace -> replace(state, job, replace);
+      case Step.Reshape reshape -> Reshaping.reshape(state, job, reshape);
+      case Step.SettleReplicas settle -> Reshaping.settle(state, job, settle);
+      case Step.EndEvacuation end -> job.step() != JobStep.EVACUATE
           ? NOTHING
           : new Decision.Accepted(
               List.of(new Change.JobPut(job.next(JobStep.REPLACE, job.version(), nowMs))), job.id());
-      case Request.EndReshape end -> Reshaping.end(state, job, nowMs);
-      case Request.NodeIsBack back -> Restarts.back(job, nowMs);
-      case Request.MoreMoves more -> Moving.more(job, more);
-      case Request.CloseSlots close -> SlotSplits.close(state, job, close);
-      case Request.AddSlots add -> SlotSplits.add(state, job, add, nowMs);
-      case Request.AdvanceMerge advance -> RangeTables.advanceMerge(state, job, advance);
-      case Request.EndRangeChange end -> RangeTables.end(state, job, end, nowMs);
-      case Request.EndDoubling end -> endDoubling(state, job, nowMs);
-      case Request.EndMoves end -> endMoves(state, job, end, nowMs);
+      case Step.EndReshape end -> Reshaping.end(state, job, nowMs);
+      case Step.NodeIsBack back -> Restarts.back(job, nowMs);
+      case Step.MoreMoves more -> Moving.more(job, more);
+      case Step.CloseSlots close -> SlotSplits.close(state, job, close);
+      case Step.AddSlots add -> SlotSplits.add(state, job, add, nowMs);
+      case Step.AdvanceMerge advance -> RangeTables.advanceMerge(state, job, advance);
+      case Step.EndRangeChange end -> RangeTables.end(state, job, end, nowMs);
+      case Step.EndDoubling end -> endDoubling(state, job, nowMs);
+      case Step.EndMoves end -> endMoves(state, job, end, nowMs);
     };
   }
 
   /** The first placement, or another one because a leader died before it knew of the table. */
-  private static Decision place(StateView state, JobRecord job, Request.PlaceTable place, long nowMs) {
+  private static Decision place(StateView state, JobRecord job, Step.PlaceTable place, long nowMs) {
     TableRecord table = state.table(job.subject());
     if (table == null || table.state() != TableState.CREATING
         || job.step() != JobStep.PLACE && job.step() != JobStep.CONFIRM
@@ -133,7 +133,7 @@ final class JobSteps {
   }
 
   /** A node that another one has taken the place of is forgotten with it. */
-  private static Decision endMoves(StateView state, JobRecord job, Request.EndMoves end, long nowMs) {
+  private static Decision endMoves(StateView state, JobRecord job, Step.EndMoves end, long nowMs) {
     JobRecord ended = Moving.ended(job, end.leftOver(), nowMs);
     boolean isReplaced = job.kind() == JobKind.REPLACE_NODE && ended.status() == JobStatus.DONE;
     if (!job.step().moves() || isReplaced && !isEmpty(state, job.subject())) {
@@ -158,13 +158,13 @@ final class JobSteps {
     return state.slotsLed(node) + state.replicasHeld(node) == 0;
   }
 
-  private static Decision replace(StateView state, JobRecord job, Request.ReplaceRanges replace) {
+  private static Decision replace(StateView state, JobRecord job, Step.ReplaceRanges replace) {
     if (job.step() != JobStep.REPLACE || replace.cursor() <= job.cursor()) {
       return NOTHING;
     }
     long version = state.nextVersion();
     List<Change> changes = new ArrayList<>();
-    for (Request.Placed placed : replace.moves()) {
+    for (Step.Placed placed : replace.moves()) {
       TableRecord table = state.table(placed.table());
       if (table != null && !table.ranges().equals(placed.before())) {
         // Another job came first in this pass.

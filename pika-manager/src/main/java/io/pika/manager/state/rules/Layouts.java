@@ -12,7 +12,7 @@ import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.LayoutStep;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,7 +36,7 @@ final class Layouts {
     this.layout = table.layout();
   }
 
-  static Decision decide(StateView state, Request.ChangeLayout request) {
+  static Decision decide(StateView state, PlacementRequest.ChangeLayout request) {
     TableRecord table = state.table(request.table());
     return new Decision.Accepted(table == null ? List.of() : new Layouts(state, table).apply(request.step()),
         request.table());

@@ -5,6 +5,7 @@ import io.pika.manager.state.Change;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.LeadershipRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ final class LeadershipTransfers {
    * among those that count: every acknowledged record is on as many of them as before. If it is another process by now, it may have
    * lost something: then the replicas are asked.
    */
-  static Decision decide(StateView state, Request.HandOver request) {
+  static Decision decide(StateView state, LeadershipRequest.HandOver request) {
     boolean there = isThere(state, request.heir());
     return decide(state, request.table(), request.slots(), request.epoch(), request.leader(),
         (range, version) -> there && range.replicas().contains(request.heir().node())
@@ -33,7 +34,7 @@ final class LeadershipTransfers {
   }
 
   /** Whoever decided about them is gone. They are contested from now on, and the old leader may be elected again. */
-  static Decision vacate(StateView state, Request.Vacate request) {
+  static Decision vacate(StateView state, LeadershipRequest.Vacate request) {
     return decide(state, request.table(), request.slots(), request.epoch(), request.leader(),
         (range, version) -> range.decidedAt(0));
   }
@@ -43,7 +44,7 @@ final class LeadershipTransfers {
     SlotRange after(SlotRange range, long version);
   }
 
-  private static Decision decide(StateView state, int id, List<Request.SlotSpan> slots, long epoch,
+  private static Decision decide(StateView state, int id, List<LeadershipRequest.SlotSpan> slots, long epoch,
       Request.Voter leader, Succession succession) {
     TableRecord table = state.table(id);
     if (table == null || !table.isReplicated() || !isThere(state, leader)) {
@@ -52,7 +53,7 @@ final class LeadershipTransfers {
     long version = state.nextVersion();
     List<SlotRange> ranges = new ArrayList<>(table.ranges());
     for (SlotRange range : table.ranges()) {
-      for (Request.SlotSpan span : slots) {
+      for (LeadershipRequest.SlotSpan span : slots) {
         int from = Math.max(range.from(), span.from());
         int to = Math.min(range.to(), span.to());
         if (from <= to && range.isReplicated() && range.epoch() + 1 == epoch

@@ -10,8 +10,10 @@ import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.job.Move;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +25,7 @@ final class Moving {
 
   private Moving() {}
 
-  static Decision order(StateView state, Request.MoveSlots order, long nowMs) {
+  static Decision order(StateView state, JobRequest.MoveSlots order, long nowMs) {
     Refusal impossible = refusal(state, order.moves());
     if (impossible != null) {
       return new Decision.Rejected(impossible);
@@ -34,7 +36,7 @@ final class Moving {
         List.of(new Change.CountersPut(state.counters().jobTaken()), new Change.JobPut(job)), job.id());
   }
 
-  static Decision drain(StateView state, Request.DrainNode drain, long nowMs) {
+  static Decision drain(StateView state, JobRequest.DrainNode drain, long nowMs) {
     NodeRecord node = state.node(drain.node());
     if (node != null && node.draining()) {
       return new Decision.Rejected(Refusal.conflict("node_leaving",
@@ -51,7 +53,7 @@ final class Moving {
   }
 
   /** Also of a node that was drained before. */
-  static Decision replace(StateView state, Request.ReplaceNode replace, long nowMs) {
+  static Decision replace(StateView state, JobRequest.ReplaceNode replace, long nowMs) {
     NodeRecord node = state.node(replace.node());
     NodeRecord successor = state.node(replace.successor());
     if (replace.successor() == replace.node() || successor == null || !successor.stays()) {
@@ -181,7 +183,7 @@ final class Moving {
     return new Decision.Accepted(changes, job.id());
   }
 
-  static Decision more(JobRecord job, Request.MoreMoves more) {
+  static Decision more(JobRecord job, Step.MoreMoves more) {
     return !job.step().moves() || job.status() != JobStatus.RUNNING
         ? NOTHING
         : new Decision.Accepted(List.of(new Change.JobPut(job.withMoves(more.moves()))), job.id());

@@ -8,8 +8,9 @@ import io.pika.manager.state.Change;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.Counters;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.LeadershipRequest;
 import io.pika.manager.state.request.Refusal;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
@@ -74,13 +75,13 @@ public final class RaftTables {
   }
 
   /** Leaves out what has changed since the planner looked. */
-  static Decision change(StateView state, Request.ChangeRaftRanges request) {
+  static Decision change(StateView state, LeadershipRequest.ChangeRaftRanges request) {
     TableRecord table = state.table(request.table());
     if (table == null || !table.isReplicated()) {
       return NOTHING;
     }
     List<SlotRange> ranges = new ArrayList<>(table.ranges());
-    for (Request.Reshaped change : request.changes()) {
+    for (Step.Reshaped change : request.changes()) {
       // Slots are never closed for a move and for a split at once.
       if (table.coming() == 0 || !change.after().asRaft().closed() || change.before().asRaft().closed()) {
         Ranges.replace(ranges, change.before(), change.after());

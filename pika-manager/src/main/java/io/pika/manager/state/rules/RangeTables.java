@@ -13,8 +13,9 @@ import io.pika.manager.state.StateView;
 import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Refusal;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ public final class RangeTables {
         "create a table with --partition range");
   }
 
-  static Decision create(StateView state, Request.CreateRangeTable create, long nowMs) {
+  static Decision create(StateView state, JobRequest.CreateRangeTable create, long nowMs) {
     if (state.config().featureLevel() < FeatureLevel.SERVERLESS) {
       return new Decision.Rejected(FeatureLevels.notFinalized("range tables"));
     }
@@ -65,7 +66,7 @@ public final class RangeTables {
         .toList(), accepted.answer());
   }
 
-  static Decision setPolicy(StateView state, TableRecord table, Request.SetBalancing set, long nowMs) {
+  static Decision setPolicy(StateView state, TableRecord table, JobRequest.SetBalancing set, long nowMs) {
     if (state.config().featureLevel() < FeatureLevel.SERVERLESS) {
       return new Decision.Rejected(FeatureLevels.notFinalized("balancing policies"));
     }
@@ -84,7 +85,7 @@ public final class RangeTables {
         set.origin(), nowMs);
   }
 
-  static Decision order(StateView state, TableRecord table, Request.ChangeRanges order, long nowMs) {
+  static Decision order(StateView state, TableRecord table, JobRequest.ChangeRanges order, long nowMs) {
     KeyRanges ranges = table.keyRanges();
     if (ranges == null) {
       return new Decision.Rejected(notRangeTable(table));
@@ -126,7 +127,7 @@ public final class RangeTables {
     };
   }
 
-  static Decision advanceMerge(StateView state, JobRecord job, Request.AdvanceMerge step) {
+  static Decision advanceMerge(StateView state, JobRecord job, Step.AdvanceMerge step) {
     TableRecord table = state.table(job.subject());
     KeyRanges ranges = table == null ? null : table.keyRanges();
     if (table == null || ranges == null || table.changedVersion() != step.version()
@@ -154,7 +155,7 @@ public final class RangeTables {
     return new Decision.Accepted(List.of(new Change.TablePut(table)), job.id());
   }
 
-  static Decision end(StateView state, JobRecord job, Request.EndRangeChange end, long nowMs) {
+  static Decision end(StateView state, JobRecord job, Step.EndRangeChange end, long nowMs) {
     TableRecord table = state.table(job.subject());
     KeyRanges ranges = table == null ? null : table.keyRanges();
     if (table == null || ranges == null || table.changedVersion() != end.version()) {

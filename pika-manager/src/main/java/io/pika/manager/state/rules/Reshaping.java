@@ -9,8 +9,10 @@ import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStep;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
+import io.pika.manager.state.request.LeadershipRequest;
 import io.pika.manager.state.request.Refusal;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.table.PreviousConfiguration;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
@@ -25,7 +27,7 @@ final class Reshaping {
 
   private Reshaping() {}
 
-  static Decision order(StateView state, TableRecord table, Request.SetReplication set, long nowMs) {
+  static Decision order(StateView state, TableRecord table, JobRequest.SetReplication set, long nowMs) {
     if (table.state() != TableState.READY) {
       return new Decision.Rejected(Refusal.conflict("table_not_ready",
           "table " + table.name() + " is still being created", "wait until it is ready"));
@@ -56,18 +58,18 @@ final class Reshaping {
         table.withReplication(set.replication(), earlier, state.nextVersion()), set.origin(), nowMs);
   }
 
-  static Decision reshape(StateView state, JobRecord job, Request.Reshape reshape) {
+  static Decision reshape(StateView state, JobRecord job, Step.Reshape reshape) {
     TableRecord table = state.table(reshape.table());
     if (table == null || !isAbout(job, table) || table.coming() > 0) {
       return NOTHING;
     }
     if (table.replication().isRaft()) {
-      return RaftTables.change(state, new Request.ChangeRaftRanges(table.id(), reshape.changes()));
+      return RaftTables.change(state, new LeadershipRequest.ChangeRaftRanges(table.id(), reshape.changes()));
     }
     long version = state.nextVersion();
     List<SlotRange> ranges = new ArrayList<>(table.ranges());
     List<PreviousConfiguration> earlier = new ArrayList<>(table.earlier());
-    for (Request.Reshaped change : reshape.changes()) {
+    for (Step.Reshaped change : reshape.changes()) {
       boolean isDue = table.earlier().isEmpty() || change.takesNothingAway(table.earlier());
       if (!isDue || !isPossible(state, change)
           || !Ranges.replace(ranges, change.before(), decided(change, version))) {
@@ -98,7 +100,7 @@ final class Reshaping {
   }
 
   /** Nobody comes to a node that leaves, and a leader is not changed on the way. */
-  private static boolean isPossible(StateView state, Request.Reshaped change) {
+  private static boolean isPossible(StateView state, Step.Reshaped change) {
     SlotRange before = change.before();
     SlotRange after = change.after();
     return before.from() == after.from() && before.to() == after.to() && before.leader() == after.leader()
@@ -108,14 +110,14 @@ final class Reshaping {
   }
 
   /** With a second replica a leader begins to need a lease, and with the last one it ends. */
-  private static SlotRange decided(Request.Reshaped change, long version) {
+  private static SlotRange decided(Step.Reshaped change, long version) {
     SlotRange after = change.after();
     return change.before().isReplicated() == after.isReplicated()
         ? after
         : after.decidedAt(after.isReplicated() ? version : 0);
   }
 
-  static Decision settle(StateView state, JobRecord job, Request.SettleReplicas settle) {
+  static Decision settle(StateView state, JobRecord job, Step.SettleReplicas settle) {
     TableRecord table = state.table(settle.table());
     return table == null || !isAbout(job, table) || table.changedVersion() != settle.version()
         ? NOTHING

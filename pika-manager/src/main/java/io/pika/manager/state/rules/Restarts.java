@@ -9,8 +9,8 @@ import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStep;
 import io.pika.manager.state.job.Move;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Refusal;
-import io.pika.manager.state.request.Request;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ final class Restarts {
 
   private Restarts() {}
 
-  static Decision order(StateView state, Request.RestartNode restart, long nowMs) {
+  static Decision order(StateView state, JobRequest.RestartNode restart, long nowMs) {
     NodeRecord node = state.node(restart.node());
     if (node == null) {
       return new Decision.Rejected(

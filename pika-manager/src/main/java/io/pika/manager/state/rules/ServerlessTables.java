@@ -14,8 +14,11 @@ import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStep;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.Names;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableDetails;
@@ -40,7 +43,7 @@ public final class ServerlessTables {
   }
 
   /** The table is ready and suspended at once; its job only waits for the nodes to learn of it. */
-  static Decision create(StateView state, Request.CreateServerlessTable create, long nowMs) {
+  static Decision create(StateView state, JobRequest.CreateServerlessTable create, long nowMs) {
     return Integer.bitCount(create.slots()) == 1
         ? createWithAnySlotCount(state, create, nowMs)
         : new Decision.Rejected(invalidSlots(create.slots()));
@@ -51,7 +54,8 @@ public final class ServerlessTables {
         "use a power of two from 1 to " + Serverless.MAX_SLOTS);
   }
 
-  static Decision createWithAnySlotCount(StateView state, Request.CreateServerlessTable create, long nowMs) {
+  static Decision createWithAnySlotCount(StateView state, JobRequest.CreateServerlessTable create,
+      long nowMs) {
     Refusal refusal = refusal(state, create);
     if (refusal != null) {
       return new Decision.Rejected(refusal);
@@ -62,7 +66,7 @@ public final class ServerlessTables {
     };
   }
 
-  private static @Nullable Refusal refusal(StateView state, Request.CreateServerlessTable create) {
+  private static @Nullable Refusal refusal(StateView state, JobRequest.CreateServerlessTable create) {
     if (state.config().featureLevel() < FeatureLevel.SERVERLESS) {
       return FeatureLevels.notFinalized("serverless tables");
     }
@@ -97,7 +101,7 @@ public final class ServerlessTables {
         : null;
   }
 
-  private static Decision accept(StateView state, Request.CreateServerlessTable create,
+  private static Decision accept(StateView state, JobRequest.CreateServerlessTable create,
       Request.Backends.Chosen backends, long nowMs) {
     int id = state.counters().nextTable();
     long version = state.nextVersion();
@@ -118,7 +122,7 @@ public final class ServerlessTables {
         new Change.TablePut(table), new Change.JobPut(job)), job.id());
   }
 
-  static Decision change(StateView state, Request.OfServerless request) {
+  static Decision change(StateView state, ServerlessRequest request) {
     TableRecord table = state.table(request.table());
     if (table == null || table.state() == TableState.DROPPING) {
       return new Decision.Rejected(
@@ -130,17 +134,17 @@ public final class ServerlessTables {
               "only tables created with --serverless suspend, wake, scale and keep history"));
     }
     return switch (request) {
-      case Request.WakeTable wake -> Activations.wake(state, table, wake);
-      case Request.SuspendTable suspend -> Activations.suspend(state, table);
-      case Request.SetSuspendAfter set -> setSuspendAfter(state, table, set.suspendAfterMs());
-      case Request.SetRetention set -> setRetention(state, table, set.retentionMs());
-      case Request.ExpireHistory expire ->
+      case ServerlessRequest.WakeTable wake -> Activations.wake(state, table, wake);
+      case ServerlessRequest.SuspendTable suspend -> Activations.suspend(state, table);
+      case ServerlessRequest.SetSuspendAfter set -> setSuspendAfter(state, table, set.suspendAfterMs());
+      case ServerlessRequest.SetRetention set -> setRetention(state, table, set.retentionMs());
+      case ServerlessRequest.ExpireHistory expire ->
         put(state, table, table.asServerless().withHistoryFrom(expire.beforeMs()));
-      case Request.SetReadConsistency set -> ElasticSettings.setReadConsistency(state, table, set);
-      case Request.SetScaling set -> ElasticSettings.setBounds(state, table, set);
-      case Request.Resize resize -> ElasticSettings.resize(state, table, resize);
-      case Request.Relocate relocate -> ElasticSettings.relocate(state, table, relocate);
-      case Request.DescriptorPublished published -> markPublished(table, published.version());
+      case ServerlessRequest.SetReadConsistency set -> ElasticSettings.setReadConsistency(state, table, set);
+      case ServerlessRequest.SetScaling set -> ElasticSettings.setBounds(state, table, set);
+      case ServerlessRequest.Resize resize -> ElasticSettings.resize(state, table, resize);
+      case ServerlessRequest.Relocate relocate -> ElasticSettings.relocate(state, table, relocate);
+      case ServerlessRequest.DescriptorPublished published -> markPublished(table, published.version());
     };
   }
 
@@ -166,7 +170,7 @@ public final class ServerlessTables {
   }
 
   /** Also for a table that is being dropped: its storage server deletes the objects. */
-  static Decision assignStorage(StateView state, Request.AssignStorage assign) {
+  static Decision assignStorage(StateView state, PlacementRequest.AssignStorage assign) {
     TableRecord table = state.table(assign.table());
     if (table == null) {
       return new Decision.Accepted(List.of(), 0);

@@ -11,8 +11,9 @@ import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Refusal;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ final class SlotSplits {
 
   private SlotSplits() {}
 
-  static Decision order(StateView state, TableRecord table, Request.DoubleSlots order, long nowMs) {
+  static Decision order(StateView state, TableRecord table, JobRequest.DoubleSlots order, long nowMs) {
     if (table.keyRanges() != null) {
       return new Decision.Rejected(RangeTables.unsupported("doubling", "use ./pika range split"));
     }
@@ -57,7 +58,7 @@ final class SlotSplits {
   }
 
   /** Nobody is served any more in the slots that give half of their keys away, until {@link #add}. There is no way back from here. */
-  static Decision close(StateView state, JobRecord job, Request.CloseSlots close) {
+  static Decision close(StateView state, JobRecord job, Step.CloseSlots close) {
     TableRecord table = state.table(job.subject());
     boolean possible = table != null && job.step().repartitions() && job.status() == JobStatus.RUNNING
         && table.state() == TableState.READY && table.coming() == 0 && table.earlier().isEmpty()
@@ -72,7 +73,7 @@ final class SlotSplits {
   }
 
   /** The origins and their new twins are served from now on, each at an epoch that nobody has sent a request at yet. */
-  static Decision add(StateView state, JobRecord job, Request.AddSlots add, long nowMs) {
+  static Decision add(StateView state, JobRecord job, Step.AddSlots add, long nowMs) {
     TableRecord table = state.table(job.subject());
     int coming = add.origins().stream().mapToInt(each -> each.range().slots()).sum();
     if (table == null || !job.step().repartitions() || table.state() != TableState.READY
@@ -83,7 +84,7 @@ final class SlotSplits {
     int shift = table.slots() - table.table().nextParent();
     List<SlotRange> ranges = new ArrayList<>(table.ranges());
     List<SlotRange> twins = new ArrayList<>();
-    for (Request.Cut origin : add.origins()) {
+    for (Step.Cut origin : add.origins()) {
       SlotRange before = origin.range();
       SlotRange after = Ranges.atNextEpoch(before, version);
       Ranges.replace(ranges, before, after);
@@ -103,9 +104,9 @@ final class SlotSplits {
   }
 
   /** The slots that are split are the ones that are due, and their leaders the processes that were asked. */
-  private static boolean isAsPlanned(StateView state, TableRecord table, List<Request.Cut> origins) {
+  private static boolean isAsPlanned(StateView state, TableRecord table, List<Step.Cut> origins) {
     int next = table.table().nextParent();
-    for (Request.Cut origin : origins) {
+    for (Step.Cut origin : origins) {
       SlotRange range = origin.range();
       NodeRecord leader = state.node(range.leader());
       boolean same = range.from() == next && leader != null && leader.startedAtMs() == origin.process()

@@ -12,8 +12,10 @@ import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.job.JobStep;
 import io.pika.manager.state.job.TaskState;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
@@ -24,7 +26,7 @@ import java.util.Objects;
 final class TaskJobs {
   private TaskJobs() {}
 
-  static Decision start(StateView state, Request.StartTask start, long nowMs) {
+  static Decision start(StateView state, JobRequest.StartTask start, long nowMs) {
     if (state.config().featureLevel() < FeatureLevel.SERVERLESS) {
       return new Decision.Rejected(FeatureLevels.notFinalized("backups"));
     }
@@ -35,7 +37,7 @@ final class TaskJobs {
   }
 
   /** Applies the rules of an ordinary creation, then replaces its job and holds the table back. */
-  static Decision restore(StateView state, Request.RestoreTable restore, long nowMs) {
+  static Decision restore(StateView state, JobRequest.RestoreTable restore, long nowMs) {
     if (state.config().featureLevel() < FeatureLevel.SERVERLESS) {
       return new Decision.Rejected(FeatureLevels.notFinalized("restores"));
     }
@@ -49,8 +51,8 @@ final class TaskJobs {
       return new Decision.Rejected(refusal);
     }
     Decision creation = switch (restore.table()) {
-      case Request.CreateTable classic -> Decider.createWithAnySlotCount(state, classic, nowMs);
-      case Request.CreateServerlessTable serverless ->
+      case JobRequest.CreateTable classic -> Decider.createWithAnySlotCount(state, classic, nowMs);
+      case JobRequest.CreateServerlessTable serverless ->
         ServerlessTables.createWithAnySlotCount(state, serverless, nowMs);
     };
     if (!(creation instanceof Decision.Accepted accepted)) {
@@ -69,7 +71,7 @@ final class TaskJobs {
     return new Decision.Accepted(changes, accepted.answer());
   }
 
-  private static JobRecord restoreJob(StateView state, Request.RestoreTable restore, TableRecord table,
+  private static JobRecord restoreJob(StateView state, JobRequest.RestoreTable restore, TableRecord table,
       long nowMs) {
     JobRecord job = Moving.job(state, restore.kind(), table.id(), table.name(), restore.origin(), nowMs)
         .with(TaskState.NONE.with(restore.values()));
@@ -78,24 +80,24 @@ final class TaskJobs {
         : job;
   }
 
-  static Decision advance(StateView state, JobRecord job, Request.OfTask report, long nowMs) {
+  static Decision advance(StateView state, JobRecord job, Step.OfTask report, long nowMs) {
     return switch (report) {
-      case Request.SaveTask save -> new Decision.Accepted(
+      case Step.SaveTask save -> new Decision.Accepted(
           save.task().equals(job.task())
               ? List.of()
               : List.of(new Change.JobPut(
                   job.with(save.task()).holding(job.heldTables()).withPriority(job.priority()))),
           job.id());
-      case Request.DataRestored data -> new Decision.Accepted(
+      case Step.DataRestored data -> new Decision.Accepted(
           List.of(new Change.TablePut(withData(state, target(state, job), data))), job.id());
-      case Request.FinishTask _ when RegionRoles.isOvertaken(state, job.task().values()) ->
+      case Step.FinishTask _ when RegionRoles.isOvertaken(state, job.task().values()) ->
         abort(state, job.failed("this cluster is no longer a standby", nowMs), nowMs);
-      case Request.FinishTask finish when Exchanges.isExchange(job) ->
+      case Step.FinishTask finish when Exchanges.isExchange(job) ->
         exchange(state, job, finish.task(), nowMs);
-      case Request.FinishTask finish -> job.kind().restoresTable()
+      case Step.FinishTask finish -> job.kind().restoresTable()
           ? JobSteps.open(state, job.with(finish.task()), target(state, job), nowMs)
           : new Decision.Accepted(JobSteps.over(state, job.with(finish.task()).done(nowMs)), job.id());
-      case Request.FailTask fail -> abort(state, job.failed(fail.error(), nowMs), nowMs);
+      case Step.FailTask fail -> abort(state, job.failed(fail.error(), nowMs), nowMs);
     };
   }
 
@@ -111,7 +113,7 @@ final class TaskJobs {
   }
 
   /** Epochs never decrease within a slot, so a serverless table continues above the epochs in its data. */
-  private static TableRecord withData(StateView state, TableRecord table, Request.DataRestored data) {
+  private static TableRecord withData(StateView state, TableRecord table, Step.DataRestored data) {
     long version = state.nextVersion();
     Lineage lineage = Objects.requireNonNull(table.details().lineage());
     TableRecord after = table.with(table.details().with(lineage.at(data.atMs())));
@@ -140,7 +142,7 @@ final class TaskJobs {
   private static Decision abort(StateView state, JobRecord ended, long nowMs) {
     List<Change> changes = new ArrayList<>();
     if (ended.kind().restoresTable()) {
-      Request.DropTable drop = new Request.DropTable(ended.subject(), JobRecord.Origin.MANAGER);
+      JobRequest.DropTable drop = new JobRequest.DropTable(ended.subject(), JobRecord.Origin.MANAGER);
       changes.addAll(Decider.drop(state, target(state, ended), drop, nowMs).changes());
       changes.removeIf(change -> change instanceof Change.JobPut put && put.job().id() == ended.id());
     }

@@ -11,8 +11,9 @@ import io.pika.manager.state.StateView;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Refusal;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.TenantRequest;
 import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.Names;
@@ -39,7 +40,7 @@ public final class TenantTables {
         .filter(table -> table.state() != TableState.DROPPING && !table.isView()).toList();
   }
 
-  /** Completes or refuses a decision that creates a table. For {@code inherited}, see {@link Request.RestoreTable}. */
+  /** Completes or refuses a decision that creates a table. For {@code inherited}, see {@link JobRequest.RestoreTable}. */
   static Decision admit(StateView state, Decision creation, Tenancy inherited) {
     if (!(creation instanceof Decision.Accepted accepted)) {
       return creation;
@@ -162,7 +163,7 @@ public final class TenantTables {
             "these names stand for database numbers; create a branch with the new name instead");
   }
 
-  static Decision createDatabase(StateView state, TenantRecord tenant, Request.CreateDatabase create,
+  static Decision createDatabase(StateView state, TenantRecord tenant, TenantRequest.CreateDatabase create,
       long nowMs) {
     if (create.database() < 0 || create.database() >= Tenant.DATABASES) {
       return new Decision.Rejected(Refusal.invalid("invalid_database", "DB index is out of range", ""));
@@ -172,15 +173,17 @@ public final class TenantTables {
     if (existing != null) {
       return new Decision.Accepted(List.of(), existing.id());
     }
-    Decision decision = Decider.decide(state, new Request.CreateServerlessTable(name, 1, "", CrossSlot.ATOMIC,
-        DATABASE_SUSPEND_AFTER.toMillis(), Serverless.DEFAULT_RETENTION_MS, create.backends(),
-        JobRecord.Origin.MANAGER), nowMs);
+    Decision decision = Decider.decide(state,
+        new JobRequest.CreateServerlessTable(name, 1, "", CrossSlot.ATOMIC,
+            DATABASE_SUSPEND_AFTER.toMillis(), Serverless.DEFAULT_RETENTION_MS, create.backends(),
+            JobRecord.Origin.MANAGER),
+        nowMs);
     return decision instanceof Decision.Accepted accepted
         ? new Decision.Accepted(accepted.changes(), state.counters().nextTable())
         : decision;
   }
 
-  static Decision setLimits(StateView state, Request.SetTableLimits set) {
+  static Decision setLimits(StateView state, TenantRequest.SetTableLimits set) {
     TableRecord table = state.table(set.table());
     if (table == null || table.state() == TableState.DROPPING) {
       return new Decision.Rejected(

@@ -11,10 +11,13 @@ import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.cluster.Counters;
 import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.request.AccessRequest;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Expected;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.TenantRequest;
 import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.Names;
@@ -42,31 +45,31 @@ public final class Tenants {
 
   private Tenants() {}
 
-  static Decision decide(StateView state, Request.OfTenant request, long nowMs) {
+  static Decision decide(StateView state, TenantRequest request, long nowMs) {
     if (state.config().featureLevel() < FeatureLevel.SERVERLESS) {
       return new Decision.Rejected(FeatureLevels.notFinalized("tenants and limits"));
     }
     return switch (request) {
-      case Request.CreateTenant create ->
+      case TenantRequest.CreateTenant create ->
         MemoryAdmission.ofTenant(state, create.settings().name(), create(state, create, nowMs));
-      case Request.UpdateTenant update ->
+      case TenantRequest.UpdateTenant update ->
         ifActive(state, update.tenant(), update.expected(),
             tenant -> MemoryAdmission.ofTenant(state, tenant.name(), update(state, tenant, update)));
-      case Request.SetTenantPassword set -> ifActive(state, set.tenant(), set.expected(),
+      case TenantRequest.SetTenantPassword set -> ifActive(state, set.tenant(), set.expected(),
           tenant -> change(state, tenant, tenant.with(tenant.tenant().withPasswordHash(set.passwordHash()))));
-      case Request.DeleteTenant delete ->
+      case TenantRequest.DeleteTenant delete ->
         ifActive(state, delete.tenant(), delete.expected(), tenant -> delete(state, tenant, delete.loss()));
-      case Request.AdvanceTenant advance -> advance(state, advance.tenant(), nowMs);
-      case Request.RemoveTenant remove -> new Decision.Accepted(
+      case TenantRequest.AdvanceTenant advance -> advance(state, advance.tenant(), nowMs);
+      case TenantRequest.RemoveTenant remove -> new Decision.Accepted(
           isRemovable(state, remove.tenant()) ? List.of(new Change.TenantGone(remove.tenant())) : List.of(),
           remove.tenant());
-      case Request.CreateDatabase create -> ifActive(state, create.tenant(), Expected.ANY,
+      case TenantRequest.CreateDatabase create -> ifActive(state, create.tenant(), Expected.ANY,
           tenant -> TenantTables.createDatabase(state, tenant, create, nowMs));
-      case Request.SetTableLimits set -> TenantTables.setLimits(state, set);
+      case TenantRequest.SetTableLimits set -> TenantTables.setLimits(state, set);
     };
   }
 
-  private static Decision create(StateView state, Request.CreateTenant create, long nowMs) {
+  private static Decision create(StateView state, TenantRequest.CreateTenant create, long nowMs) {
     Tenant wanted = create.settings();
     String name = wanted.name();
     if (!Names.isTenantName(name)) {
@@ -122,7 +125,7 @@ public final class Tenants {
         : new Decision.Rejected(Expected.changed("tenant " + tenant.name()));
   }
 
-  private static Decision update(StateView state, TenantRecord tenant, Request.UpdateTenant update) {
+  private static Decision update(StateView state, TenantRecord tenant, TenantRequest.UpdateTenant update) {
     ComputeClass compute = update.compute();
     Refusal tooNew = ComputeChanges.levelRefusal(state, compute);
     tooNew = tooNew == null && update.bounds() != null
@@ -183,11 +186,11 @@ public final class Tenants {
   /** The newest table goes first, so an unfinished branch ends before its source does. */
   private static Optional<Request> nextRemoval(StateView state, TenantRecord tenant) {
     return TenantTables.live(state, tenant.id()).reversed().stream().findFirst()
-        .<Request>map(table -> new Request.DropTable(table.id(), JobRecord.Origin.MANAGER))
+        .<Request>map(table -> new JobRequest.DropTable(table.id(), JobRecord.Origin.MANAGER))
         .or(() -> state.tokensOf(tenant.name()).stream().findFirst()
             .map(token -> new Request.RevokeToken(token.id())))
         .or(() -> state.access().accountsOf(tenant.name()).stream().findFirst()
-            .map(account -> new Request.RemoveAccount(account.name(), Expected.ANY)))
+            .map(account -> new AccessRequest.RemoveAccount(account.name(), Expected.ANY)))
         .or(() -> SharedDatabases.KINDS.stream()
             .flatMap(kind -> attachmentRemoval(state, Tenant.serverScope(tenant.id()), kind).stream())
             .findFirst());
@@ -233,16 +236,17 @@ public final class Tenants {
    * Branches, backups and restores occupy shared servers, so a tenant may start only a few at a time. Other jobs pile up while they wait
    * for a node. A drop is never refused: its table has paid for it.
    */
-  static @Nullable Refusal taskRefusal(StateView state, Request.Order order) {
+  static @Nullable Refusal taskRefusal(StateView state, JobRequest order) {
     String by = order.origin().by();
-    if (!TenantNames.isQualified(by) || order instanceof Request.DropTable) {
+    if (!TenantNames.isQualified(by) || order instanceof JobRequest.DropTable) {
       return null;
     }
     String tenant = TenantNames.tenantOf(by);
     Collection<JobRecord> running = state.runningJobs();
-    if ((order instanceof Request.StartTask || order instanceof Request.RestoreTable) && running.stream()
-        .filter(job -> job.kind().runsTask() && job.tenantName().equals(tenant))
-        .count() >= MAX_RUNNING_TASKS) {
+    if ((order instanceof JobRequest.StartTask || order instanceof JobRequest.RestoreTable)
+        && running.stream()
+            .filter(job -> job.kind().runsTask() && job.tenantName().equals(tenant))
+            .count() >= MAX_RUNNING_TASKS) {
       return Refusal.conflict("too_many_jobs",
           "a tenant can run at most " + MAX_RUNNING_TASKS + " branch and backup jobs at a time",
           "wait for one to end, or cancel it");

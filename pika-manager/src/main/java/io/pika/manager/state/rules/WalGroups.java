@@ -4,8 +4,8 @@ import io.pika.core.model.WalGroup;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Refusal;
-import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,7 +25,7 @@ final class WalGroups {
   }
 
   /** A survivor that was being replaced becomes a member again, in place of a lost one. */
-  static Decision recover(StateView state, Request.RecoverWalGroup request) {
+  static Decision recover(StateView state, PlacementRequest.RecoverWalGroup request) {
     WalGroup group = request.group();
     if (!state.config().walGroups().contains(group)) {
       return new Decision.Rejected(Refusal.conflict("wal_group_changed",
@@ -40,7 +40,7 @@ final class WalGroups {
             state.counters().nextTable())));
   }
 
-  static Decision abortActivation(StateView state, Request.AbortActivation request) {
+  static Decision abortActivation(StateView state, PlacementRequest.AbortActivation request) {
     TableRecord table = state.table(request.table());
     return new Decision.Accepted(
         table == null || table.computeNodes().isEmpty() ? List.of() : Activations.abort(state, table, ""),

@@ -30,6 +30,7 @@ import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.TaskState;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.Replication;
@@ -105,7 +106,7 @@ final class FeatureLevelFixtureTest {
     Request.Backends backends = new Request.Backends.Chosen(1, 1);
 
     assertThat(Descriptors.serverless(table, backends)).isEqualTo(
-        new Request.CreateServerlessTable("shop", 4, "hash", CrossSlot.SERVE, 100, 50, backends,
+        new JobRequest.CreateServerlessTable("shop", 4, "hash", CrossSlot.SERVE, 100, 50, backends,
             Origin.MANAGER));
     assertThat(Descriptors.classic(table).replication()).isEqualTo(new Replication(3, Acks.of(2)));
     assertThat(table.getBlocked()).isTrue();

@@ -18,7 +18,7 @@ import io.pika.manager.plan.Alert;
 import io.pika.manager.rest.FakeStorage;
 import io.pika.manager.rest.RestTestServer.Answer;
 import io.pika.manager.rest.ServerlessFixture;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.List;
@@ -128,7 +128,7 @@ final class BranchAndRecoveryApiTest {
     assertThat(cluster.shop().needsDescriptor()).isTrue();
     long beforeRename = term.feed().version();
     ok("POST", "/tables/shop/rename?wait=15", "{'name':'store'}");
-    term.submit(new Request.DescriptorPublished(table("store").id(), beforeRename)).join();
+    term.submit(new ServerlessRequest.DescriptorPublished(table("store").id(), beforeRename)).join();
     assertThat(ServerlessAlerts.of(term.state(), ServerlessStatus.of(term))).extracting(Alert::code)
         .contains(Alert.Code.DESCRIPTOR_OUTDATED);
 

@@ -12,7 +12,9 @@ import io.pika.manager.control.NodeOrders;
 import io.pika.manager.control.Term;
 import io.pika.manager.jobs.backup.StoreMarking;
 import io.pika.manager.rest.ServerlessFixture;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -61,7 +63,7 @@ final class ObjectStoreApiTest {
 
   ObjectStoreApiTest() throws Exception {
     nodes.forEach(node -> term.attends(node.id, 1, node));
-    term.submit(new Request.DescriptorPublished(cluster.shop().id(), Long.MAX_VALUE)).join();
+    term.submit(new ServerlessRequest.DescriptorPublished(cluster.shop().id(), Long.MAX_VALUE)).join();
   }
 
   @AfterEach
@@ -88,7 +90,7 @@ final class ObjectStoreApiTest {
     MarkStore marker = nodes.get(1).markers.getFirst();
     assertThat(marker.getUsedPrefixesList())
         .containsExactly(cluster.shop().asServerless().storage().prefix());
-    term.submit(new Request.PutWalGroup(new WalGroup(9, List.of(1, 2, 3), List.of(1, 2, 3)))).join();
+    term.submit(new PlacementRequest.PutWalGroup(new WalGroup(9, List.of(1, 2, 3), List.of(1, 2, 3)))).join();
     term.submit(new Request.KeysChanged()).join();
     assertThat(storeId()).isEqualTo(marker.getStoreId());
     assertThat(marking.due(term)).isEmpty();

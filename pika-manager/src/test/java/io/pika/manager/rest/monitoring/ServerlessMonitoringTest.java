@@ -12,7 +12,7 @@ import io.pika.manager.rest.ServerlessFixture;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.Caller;
 import io.pika.manager.rest.view.CallerViews;
-import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -27,7 +27,7 @@ final class ServerlessMonitoringTest {
   ServerlessMonitoringTest() throws Exception {
     cluster = new ServerlessFixture();
     Term term = cluster.server.term();
-    term.submit(new Request.DescriptorPublished(cluster.shop().id(), term.feed().version())).join();
+    term.submit(new ServerlessRequest.DescriptorPublished(cluster.shop().id(), term.feed().version())).join();
     lookAfter(0);
   }
 

@@ -13,6 +13,7 @@ import io.pika.manager.jobs.scaling.ScalingRounds;
 import io.pika.manager.rest.ServerlessFixture;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.ServerlessRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +94,7 @@ final class ScalingApiTest {
     int spare = submit(new Request.RegisterNode(elsewhere, "", "far", "1", 1));
     report(spare, 0, 16);
     rounds.next(0).forEach(this::submit);
-    Request move = new Request.Relocate(cluster.shop().id(), writer, spare,
+    Request move = new ServerlessRequest.Relocate(cluster.shop().id(), writer, spare,
         "its host is full: 5.0 of 4.0 units are reserved");
     assertThat(rounds.next(1000)).containsExactly(move);
     submit(move);

@@ -9,6 +9,7 @@ import io.pika.manager.rest.RestTestServer.Answer;
 import io.pika.manager.rest.ServerlessFixture;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import java.time.Duration;
 import java.util.Collections;
@@ -185,7 +186,7 @@ final class ServerlessApiTest {
   @Test
   void theWarmFollowerTakesOverFromARemovedStorageServer() throws Exception {
     int follower = Collections.min(List.of(2, 3), StorageRanking.forTakeover(cluster.shop().id()));
-    cluster.server.term().submit(new Request.RemoveNode(1, Request.Loss.ACCEPTED, Origin.MANAGER)).join();
+    cluster.server.term().submit(new JobRequest.RemoveNode(1, Request.Loss.ACCEPTED, Origin.MANAGER)).join();
 
     assertThat(
         cluster.server.term().controller().await(() -> cluster.shop().asServerless().storage().node() != 1,

@@ -8,6 +8,8 @@ import io.pika.core.rpc.WalGroupStatus;
 import io.pika.core.rpc.WalGroupStatus.Log;
 import io.pika.manager.rest.ServerlessFixture;
 import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.JobRequest;
+import io.pika.manager.state.request.PlacementRequest;
 import io.pika.manager.state.request.Request;
 import java.time.Duration;
 import java.util.List;
@@ -55,10 +57,10 @@ final class WalRecoveryApiTest {
     assertThat(preview.get("tables")).hasToString("[\"shop\"]");
     assertThat(group().recovery()).isEqualTo(WalGroup.Recovery.NONE);
 
-    cluster.server.term().submit(new Request.AbortActivation(cluster.shop().id())).join();
+    cluster.server.term().submit(new PlacementRequest.AbortActivation(cluster.shop().id())).join();
     assertThat(cluster.get(RECOVERY).get("tables")).hasSize(1);
     completeUntilVersion = cluster.shop().changedVersion();
-    cluster.server.term().submit(new Request.AssignStorage(cluster.shop().id(), 2)).join();
+    cluster.server.term().submit(new PlacementRequest.AssignStorage(cluster.shop().id(), 2)).join();
     reportLogs(Log.LOG_PRESENT, Log.LOG_NONE, Log.LOG_NONE);
     assertThat(cluster.get(RECOVERY).get("tables")).isEmpty();
   }
@@ -66,7 +68,7 @@ final class WalRecoveryApiTest {
   @Test
   void aRecoverySuspendsTheTablesIsAuditedAndEndsWhenTheSurvivorLeads() throws Exception {
     cluster.activate();
-    cluster.server.term().submit(new Request.RemoveNode(3, Request.Loss.ACCEPTED, Origin.MANAGER)).join();
+    cluster.server.term().submit(new JobRequest.RemoveNode(3, Request.Loss.ACCEPTED, Origin.MANAGER)).join();
     report(1, WalGroupStatus.newBuilder().setLog(Log.LOG_PRESENT));
     report(2, WalGroupStatus.newBuilder().setLog(Log.LOG_NONE));
 

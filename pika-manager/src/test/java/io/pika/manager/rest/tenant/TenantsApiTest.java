@@ -14,6 +14,7 @@ import io.pika.manager.state.Change;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.TenantRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -130,7 +131,8 @@ final class TenantsApiTest {
     Term term = cluster.server.term();
 
     List<CompletableFuture<Decision>> uses = Stream.of(0, 0, 5, 6, 5, 16)
-        .map(number -> term.submit(new Request.CreateDatabase(tenant, number, term.serverless().backends())))
+        .map(number -> term
+            .submit(new TenantRequest.CreateDatabase(tenant, number, term.serverless().backends())))
         .toList();
 
     assertThat(uses.stream().map(use -> switch (use.join()) {

@@ -19,10 +19,14 @@ import io.pika.manager.state.MetadataUse;
 import io.pika.manager.state.access.AuditRecord;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.AccessRequest;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Expected;
+import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Step;
+import io.pika.manager.state.request.TenantRequest;
 import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import java.util.Map;
@@ -74,11 +78,11 @@ final class MemoryAdmissionTest {
   }
 
   private int tenant(String name) {
-    return (int) accept(new Request.CreateTenant(new Tenant(0, name, "", Limits.NONE, List.of()), 0));
+    return (int) accept(new TenantRequest.CreateTenant(new Tenant(0, name, "", Limits.NONE, List.of()), 0));
   }
 
   private static Request creation(String table) {
-    return new Request.CreateServerlessTable(table, 1, "", CrossSlot.ATOMIC, 0, 0,
+    return new JobRequest.CreateServerlessTable(table, 1, "", CrossSlot.ATOMIC, 0, 0,
         new Request.Backends.Chosen(1, 1), Origin.MANAGER);
   }
 
@@ -176,15 +180,16 @@ final class MemoryAdmissionTest {
 
     int tenant = table("greedy0/t0").tenant();
     assertThat(List.of(creation("greedy0/more"), new Request.CreateToken("greedy0/ci", Role.VIEWER, "h", 0),
-        new Request.PutAccount("greedy0/ann", Role.VIEWER, "h", Expected.ANY),
-        new Request.UpdateTenant(tenant, Map.of(), List.of(Cidr.parse("10.0.0.0/8")), null, Expected.ANY),
-        new Request.CreateTenant(new Tenant(0, "late", "", Limits.NONE, List.of()), 0)))
+        new AccessRequest.PutAccount("greedy0/ann", Role.VIEWER, "h", Expected.ANY),
+        new TenantRequest.UpdateTenant(tenant, Map.of(), List.of(Cidr.parse("10.0.0.0/8")), null,
+            Expected.ANY),
+        new TenantRequest.CreateTenant(new Tenant(0, "late", "", Limits.NONE, List.of()), 0)))
         .allSatisfy(request -> assertThat(decide(request)).asString().contains(MemoryAdmission.CODE));
     accept(new Request.CreateToken("operator", Role.ADMIN, "hash", 0));
-    accept(new Request.SetTenantPassword(tenant, "hash", Expected.ANY));
+    accept(new TenantRequest.SetTenantPassword(tenant, "hash", Expected.ANY));
     accept(edit("greedy0/t0", AttachmentKind.LIBRARY, AttachmentEdit.put("large", SMALL)));
     accept(edit("greedy0/t2", AttachmentKind.LIBRARY, AttachmentEdit.remove("large")));
-    accept(new Request.DropTable(table("greedy0/t4").id(), Origin.MANAGER));
+    accept(new JobRequest.DropTable(table("greedy0/t4").id(), Origin.MANAGER));
   }
 
   @Test
@@ -193,10 +198,10 @@ final class MemoryAdmissionTest {
     MetadataUse.Size empty = state.use().total();
     accept(creation("acme/shop"));
     accept(edit("acme/shop", AttachmentKind.LIBRARY, AttachmentEdit.put("large", LARGE)));
-    long job = accept(new Request.DropTable(table("acme/shop").id(), Origin.MANAGER));
+    long job = accept(new JobRequest.DropTable(table("acme/shop").id(), Origin.MANAGER));
     assertThat(state.use().ofTenant("acme").contentBytes()).isEqualTo(LARGE.size());
-    accept(new Request.RemoveTable(job));
-    accept(new Request.RemoveTable(job));
+    accept(new Step.RemoveTable(job));
+    accept(new Step.RemoveTable(job));
     assertThat(state.use().total()).isEqualTo(empty).isEqualTo(state.use().ofTenant("acme"));
   }
 
@@ -217,16 +222,16 @@ final class MemoryAdmissionTest {
     accept(creation("acme/shop"));
     int table = table("acme/shop").id();
     Origin origin = new Origin("acme/ci", "", "");
-    assertThat(repeatUntilRefused(i -> new Request.SetPassword(table, "hash" + i, origin)).message())
+    assertThat(repeatUntilRefused(i -> new JobRequest.SetPassword(table, "hash" + i, origin)).message())
         .contains("128 unfinished jobs");
-    accept(new Request.DropTable(table, origin));
+    accept(new JobRequest.DropTable(table, origin));
   }
 
   @Test
   void tablesThatAreDroppedWhileTheyAreCreatedLeaveNoExtraJobs() {
     for (int i = 0; i < 1100; i++) {
       accept(creation("shop"));
-      accept(new Request.RemoveTable(accept(new Request.DropTable(table("shop").id(), Origin.MANAGER))));
+      accept(new Step.RemoveTable(accept(new JobRequest.DropTable(table("shop").id(), Origin.MANAGER))));
     }
     assertThat(state.jobs()).hasSize(1000);
   }
@@ -235,11 +240,12 @@ final class MemoryAdmissionTest {
   void aTenantWithManySessionsEvictsOnlyItsOwn() {
     tenant("quiet");
     int quiet = (int) accept(new Request.CreateToken("quiet/ci", Role.VIEWER, "hash", 0));
-    accept(new Request.BeginLogin("quiet", "", "", quiet));
+    accept(new AccessRequest.BeginLogin("quiet", "", "", quiet));
     for (int i = 0; i < 90; i++) {
       tenant("busy" + i);
       int token = (int) accept(new Request.CreateToken("busy" + i + "/ci", Role.VIEWER, "hash" + i, 0));
-      IntStream.range(0, 20).forEach(n -> accept(new Request.BeginLogin(token + "-" + n, "", "", token)));
+      IntStream.range(0, 20)
+          .forEach(n -> accept(new AccessRequest.BeginLogin(token + "-" + n, "", "", token)));
     }
     assertThat(state.access().logins()).hasSize((int) state.budget().sessions());
     assertThat(state.access().login("quiet")).isNotNull();
