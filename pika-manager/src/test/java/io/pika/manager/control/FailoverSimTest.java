@@ -15,11 +15,13 @@ final class FailoverSimTest {
 
   @Test
   void noAcknowledgedWriteIsLostAndNobodyServesBesideTheLeader() throws Exception {
+    // Not scaled: an unbacked lease is too rare for its rate to hold over a few seeds.
+    int seeds = Integer.getInteger("pika.seeds", 300);
     int elections = 0;
     int acknowledged = 0;
     int early = 0;
     Map<SimFault, Integer> faults = new TreeMap<>();
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = 1; seed <= seeds; seed++) {
       FailoverSim sim = run(seed, 0, 0);
       elections += sim.elections;
       acknowledged += sim.acknowledged;
@@ -27,9 +29,9 @@ final class FailoverSimTest {
       sim.faultsMet.forEach((fault, times) -> faults.merge(fault, times, Integer::sum));
     }
     assertThat(faults).containsOnlyKeys(SimFault.values());
-    assertThat(elections).as("elections").isGreaterThan(SEEDS);
-    assertThat(acknowledged).as("acknowledged writes").isGreaterThan(SEEDS);
-    assertThat(early).as("leases that nobody backed any more").isGreaterThan(SEEDS / 10);
+    assertThat(elections).as("elections").isGreaterThan(seeds);
+    assertThat(acknowledged).as("acknowledged writes").isGreaterThan(seeds);
+    assertThat(early).as("leases that nobody backed any more").isGreaterThan(seeds / 10);
   }
 
   @Test
