@@ -1,4 +1,5 @@
 <configuration>
+  <turboFilter class="io.pika.core.logging.RepeatedWarnings"/>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %-20logger{0} %msg%n%rEx{8}</pattern>

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.EncoderBase;
+import io.pika.core.logging.RepeatedWarnings;
 import io.pika.core.settings.Settings;
 import io.pika.node.settings.NodeSettings;
 import org.slf4j.Logger;
@@ -22,6 +23,7 @@ final class Logging {
   static void configure(Settings settings) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
+    context.addTurboFilter(new RepeatedWarnings());
     EncoderBase<ILoggingEvent> encoder = switch (settings.get(NodeSettings.LOG_FORMAT)) {
       case JSON -> {
         JsonEncoder json = new JsonEncoder();
