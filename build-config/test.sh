@@ -118,12 +118,14 @@ delete_from_targets() {
 
 soak_usage() {
   cat <<'EOF'
-Usage: ./pika soak [SEEDS | scenarios | serverless | operations | tiering | kubernetes | upgrade | full SUITE]
+Usage: ./pika soak [SEEDS | scenarios | serverless | neighbours | operations | tiering | kubernetes | upgrade | full SUITE]
 
   ./pika soak              the scenarios and, if they pass, the simulations with 2000 seeds; several hours on two cores
   ./pika soak SEEDS        the simulations, each with that many seeds
   ./pika soak scenarios    the integration tests that ./pika test --all skips
   ./pika soak serverless   100 faults in an encrypted serverless cluster; takes -Dpika.faults=N and -Dpika.seed=N
+  ./pika soak neighbours   heavy tenants beside a quiet one, on a standalone server and on a cluster; about 12 minutes;
+                           takes -Dpika.cells=REGEX and -Dpika.cell-ms=N
   ./pika soak operations   30 minutes of stalled, full and unmounted disks and pauses; needs root; takes -Dpika.minutes=N
   ./pika soak tiering      5 GB on MinIO through 500 MB of caches; needs 20 GB of disk; takes -Dpika.megabytes=N
   ./pika soak kubernetes   builds the image, and runs the chart on real pods in private namespaces; needs root, cgroup v1 and mmdebstrap;
@@ -147,6 +149,7 @@ soak() {
     '') (soak scenarios) && soak 2000; return ;;
     scenarios) shift; run_tests "${black_box[@]}" '-Dit.test=*IT' -Dgroups=soak "$@"; return ;;
     serverless) shift; run_tests "${black_box[@]}" -Dit.test=ServerlessHistoryIT,SeparateRolesIT,ServerlessUpIT "$@"; return ;;
+    neighbours) shift; soak full NeighbourLoadIT "$@"; return ;;
     operations) shift; soak full OperatingFaultsIT "$@"; return ;;
     tiering) shift; soak full LargeTableIT "$@"; return ;;
     kubernetes) shift; install_for_pods; bash "$root/tests/pods/prepare.sh"; soak full PodsIT -Dpika.pods=true "$@"; return ;;
@@ -162,7 +165,7 @@ soak() {
       esac
       run_tests "${black_box[@]}" "-Dit.test=$upgrades" "$@"; return ;;
   esac
-  [[ $1 =~ ^[1-9][0-9]*$ ]] || die "soak takes scenarios, serverless, operations, tiering, kubernetes, upgrade, full or a number of seeds, such as 100000"
+  [[ $1 =~ ^[1-9][0-9]*$ ]] || die "soak takes scenarios, serverless, neighbours, operations, tiering, kubernetes, upgrade, full or a number of seeds, such as 100000"
   run_tests --quick -Dtest.compilers= "-Dtest=*SimTest,HandOverTest,RulesAgainstRedisTest,TableKeySpacePropertyTest" \
     -Dpika.rounds=100 -Dpika.acl.programs=3000 -Dpika.differential.programs=3000 \
     "-Dpika.seeds=$1" "-Dpika.storage.seeds=$1"

@@ -395,6 +395,9 @@ class LauncherTest {
     pika(Map.of(), "soak", "scenarios");
     assertThat(project.resolve("maven.log")).content()
         .contains("-Dpika.soak=true -Dit.test=*IT -Dgroups=soak");
+    pika(Map.of(), "soak", "neighbours", "-Dpika.cells=N2");
+    assertThat(project.resolve("maven.log")).content()
+        .contains("-Dpika.full=true -Dit.test=NeighbourLoadIT -Dpika.cells=N2");
     pika(Map.of(), "soak", "tiering", "-Dpika.megabytes=9");
     assertThat(project.resolve("maven.log")).content()
         .contains("-Dpika.full=true -Dit.test=LargeTableIT -Dpika.megabytes=9");
