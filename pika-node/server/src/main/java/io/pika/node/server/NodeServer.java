@@ -43,7 +43,6 @@ import io.pika.node.server.auth.CommandChecks;
 import io.pika.node.server.auth.ScriptAuthorizer;
 import io.pika.node.server.auth.TableAccess;
 import io.pika.node.server.auth.TableUsers;
-import io.pika.node.server.connection.BlockingDispatcher;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.ClientConnections;
 import io.pika.node.server.connection.ClientTls;
@@ -81,7 +80,6 @@ import io.pika.node.server.handler.WaitAofCommand;
 import io.pika.node.server.local.CommandBatch;
 import io.pika.node.server.local.EventLoopFastPath;
 import io.pika.node.server.local.FollowerReads;
-import io.pika.node.server.local.LocalBlockedRequests;
 import io.pika.node.server.local.LocalWork;
 import io.pika.node.server.local.RangeRunner;
 import io.pika.node.server.local.ScriptAudience;
@@ -109,14 +107,13 @@ import io.pika.node.store.Store;
 import io.pika.node.store.api.KeyEvent;
 import io.pika.node.store.api.Notification;
 import io.pika.proxy.activation.Activator;
-import io.pika.proxy.blocking.CrossSlotWaits;
+import io.pika.proxy.memory.TenantMemory;
 import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.ReplySink;
 import io.pika.proxy.routing.Router;
 import io.pika.proxy.routing.RouterOptions;
-import io.pika.proxy.routing.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -138,6 +135,8 @@ public final class NodeServer implements AutoCloseable {
   private static final Duration LOST_PATIENCE = Duration.ofSeconds(5);
 
   private final ServerParts parts;
+  /** Its accounts are those of {@link WorkerShares#shareOf}. */
+  private final TenantMemory memory;
   private final ThreadPools pools = new ThreadPools();
   private final Statistics statistics = new Statistics();
   private final ClientAccess admission;
@@ -183,6 +182,7 @@ public final class NodeServer implements AutoCloseable {
 
     this.meters = new Meters(parts.topology(), new Meters.Options(settings.get(NodeSettings.METERING),
         settings.get(NodeSettings.THROTTLE_MAX_DELAY)), parts.nanoTime());
+    this.memory = new TenantMemory(ServerLimits.inputLimit(settings));
     this.pauses = new ClientPauses(parts.nanoTime());
     this.users = new TableUsers(parts.topology());
     pools.shareBy(new WorkerShares(parts.topology(), parts.self())::shareOf);
@@ -316,7 +316,7 @@ public final class NodeServer implements AutoCloseable {
     Transactions transactions = new Transactions(access, keys, checks::refusalAtExec);
     Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics,
         new DatabaseCommands(access, router, tableWide.withSearch(keys, router, users), transfers),
-        transactions, blocking(), pubSub::isBusy, eventSettings::isOn, observers,
+        transactions, BlockingCommands.dispatcher(parts, jobs, pools, router, activator), pubSub::isBusy, eventSettings::isOn, observers,
         replicas.router(),
         new TableSwitches(parts.topology(), admission.quotas, pubSub.subscriptions(), observers),
         new WakeOrder(activator, parts.timer()));
@@ -357,18 +357,6 @@ public final class NodeServer implements AutoCloseable {
   /** From now on clients that want to may read what this node has of other nodes' slots. */
   public void readCopies(ReplicaFreshness known) {
     replicas.add(known);
-  }
-
-  private BlockingDispatcher blocking() {
-    Waits waits = new Waits(parts.self(), parts.topology(), new LocalBlockedRequests(parts.engine(), jobs),
-        pools.late,
-        parts.upstream(), parts.timer(), ServerLimits.routerOptions(parts.settings()), router.stats(),
-        parts.random().nextLong(),
-        activator);
-    return new BlockingDispatcher(waits,
-        new CrossSlotWaits(parts.topology(), waits::begin, router::coordinate,
-            parts.transport().group().next()),
-        parts.nanoTime());
   }
 
   private void countByType(Table table, ReplySink sink) {
@@ -448,6 +436,7 @@ public final class NodeServer implements AutoCloseable {
     crossSlot.start();
     ports.server.keepSweeping(parts.timer(), () -> {
       parts.engine().store().ifPresent(this::closeUnreadSnapshots);
+      memory.evictStalled();
       observers.tick();
       expiryWakes.tick();
     });
