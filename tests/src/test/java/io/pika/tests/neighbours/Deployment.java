@@ -88,8 +88,8 @@ final class Deployment {
     Path settings = dir.settings(new Member.Manager());
     Files.createDirectories(settings.getParent());
     Files.writeString(settings, "max-compute-nodes: 1\n");
-    // One WAL and storage server leaves the cores to the gateway and the compute node.
-    pika("up", "--serverless", "--nodes", "1", "--wal-mode", "block", "--pool", "1", "--base-port", port);
+    // A WAL without replicas leaves the cores to the gateway and the compute node.
+    pika("up", "--serverless", "--wal-mode", "block", "--pool", "1", "--base-port", port);
   }
 
   AdminApi openApi() throws IOException {
