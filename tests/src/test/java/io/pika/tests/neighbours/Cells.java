@@ -56,7 +56,8 @@ final class Cells {
     for (Pace pace : List.of(Pace.FAST, Pace.SLOW, Pace.NEVER)) {
       for (int count : List.of(1, 16, 256)) {
         for (int tenants : List.of(1, MAX_TENANTS)) {
-          String name = (way + "/" + shape + "/" + pace + "/" + count + "/" + tenants).toLowerCase(Locale.ROOT);
+          String name = (way + "/" + shape + "/" + pace + "/" + count + "/" + tenants)
+              .toLowerCase(Locale.ROOT);
           Goal goal = pace == Pace.FAST && count == 1 ? Goal.SERVED : Goal.NONE;
           cells.add(new Cell(name, tenants, data, CELL, goal, () -> {
             Clients clients = new Clients(way, pace, count, requests.get());
@@ -117,7 +118,8 @@ final class Cells {
 
   /** Loads of one tenant that have stopped or stalled a server. {@link ConnectionLeak} is N4. */
   static List<Cell> scenarios() {
-    Supplier<Request> union = () -> Request.resp(times(1, "ZUNIONSTORE", "union", "2", "z0", "z1"));
+    Supplier<Request> union = () -> Request
+        .resp(times(1, "ZUNIONSTORE", "union", "5", "z0", "z1", "z2", "z3", "z4"));
     return List.of(
         once("N1/hset-pipelines", Set.of(), Way.HTTP, 64, () -> Request.pipeline(hashWrites(20, 4))),
         once("N2/one-pipeline", Set.of(), Way.HTTP, 1, () -> Request.pipeline(times(500, "GET", "1mb"))),

@@ -15,10 +15,9 @@ enum Dataset {
   VALUE_20_MB,
   /** 500,000 keys. */
   MANY_KEYS,
-  /** The sorted sets {@code z0} and {@code z1}, with the same 500,000 members. */
+  /** The sorted sets {@code z0} to {@code z4}, with the same 250,000 members. A union of 500,000 exceeds the write limit. */
   SORTED_SETS;
 
-  private static final int ELEMENTS = 500_000;
   private static final int PER_COMMAND = 1000;
 
   void load(Tenant tenant) throws IOException {
@@ -26,18 +25,19 @@ enum Dataset {
       switch (this) {
         case VALUE_1_MB -> call(client, List.of("SET", "1mb", Payloads.value(1 << 20)));
         case VALUE_20_MB -> call(client, List.of("SET", "20mb", Payloads.value(20 << 20)));
-        case MANY_KEYS -> addPairs(client, List.of("MSET"), "key:", "");
+        case MANY_KEYS -> addPairs(client, List.of("MSET"), 500_000, "key:", "");
         case SORTED_SETS -> {
-          addPairs(client, List.of("ZADD", "z0"), "", "member:");
-          addPairs(client, List.of("ZADD", "z1"), "", "member:");
+          for (int i = 0; i < 5; i++) {
+            addPairs(client, List.of("ZADD", "z" + i), 250_000, "", "member:");
+          }
         }
       }
     }
   }
 
-  private static void addPairs(RespConnection client, List<String> command, String firstPrefix,
+  private static void addPairs(RespConnection client, List<String> command, int count, String firstPrefix,
       String secondPrefix) throws IOException {
-    for (int start = 0; start < ELEMENTS; start += PER_COMMAND) {
+    for (int start = 0; start < count; start += PER_COMMAND) {
       List<String> words = new ArrayList<>(command);
       for (int i = start; i < start + PER_COMMAND; i++) {
         words.add(firstPrefix + i);

@@ -63,7 +63,9 @@ final class HeavyClient implements ReplyScanner.Listener {
   boolean isServed() { return isServed; }
 
   /** Whether a request has ended and no other is running. */
-  boolean isAnswered() { return isAnswered && state != State.REQUESTING; }
+  boolean isAnswered() {
+    return isAnswered && state != State.REQUESTING;
+  }
 
   /** Starts no further request once one has ended. */
   void stop() {
@@ -215,7 +217,8 @@ final class HeavyClient implements ReplyScanner.Listener {
   }
 
   private boolean wantsToWrite() {
-    return (state == State.LOGGING_IN || state == State.REQUESTING) && unsentBytes() > 0 && writeAllowance > 0;
+    return (state == State.LOGGING_IN || state == State.REQUESTING) && unsentBytes() > 0
+        && writeAllowance > 0;
   }
 
   private void updateInterest() {

@@ -57,7 +57,8 @@ class NeighbourLoadIT {
   }
 
   private void soak(Kind kind) throws Exception {
-    assertThat(!cells.isEmpty() || SELECTED.test(ConnectionLeak.NAME)).as("pika.cells selects a cell").isTrue();
+    assertThat(!cells.isEmpty() || SELECTED.test(ConnectionLeak.NAME)).as("pika.cells selects a cell")
+        .isTrue();
     report = new Report(Path.of("target", "neighbours-" + kind + ".txt"));
     try {
       deployment.start(kind);

@@ -23,7 +23,8 @@ final class Payloads {
   /** SETs and GETs of 100 bytes, in turn. */
   static List<List<String>> smallCommands(int count) {
     return IntStream.range(0, count)
-        .mapToObj(i -> i % 2 == 0 ? List.of("SET", "small:" + i, value(100)) : List.of("GET", "small:" + (i - 1)))
+        .mapToObj(
+            i -> i % 2 == 0 ? List.of("SET", "small:" + i, value(100)) : List.of("GET", "small:" + (i - 1)))
         .toList();
   }
 
@@ -43,7 +44,8 @@ final class Payloads {
     StringBuilder text = new StringBuilder();
     for (List<String> words : commands) {
       text.append('*').append(words.size()).append("\r\n");
-      words.forEach(word -> text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n"));
+      words
+          .forEach(word -> text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n"));
     }
     return text.toString();
   }

@@ -58,7 +58,9 @@ abstract class ReplyScanner {
   abstract void skipped();
 
   /** Whether the server has announced that it closes the connection after its reply. */
-  boolean isClosing() { return false; }
+  boolean isClosing() {
+    return false;
+  }
 
   /** Shortens an error, so that equal causes are counted together. */
   static String kindOf(String error) {

@@ -41,7 +41,8 @@ final class Report {
     print(String.format(Locale.ROOT, "%-30s %s, %d errors%s%s | RSS MB %s | %s", name, quiet.latencies(),
         quiet.errors().values().stream().mapToInt(Integer::intValue).sum(),
         quiet.latencies().worstMs() > STALL_MS ? " OVER 1 s" : "",
-        failures.stream().anyMatch(failure -> failure.startsWith(name + ":")) ? " FAILED" : "", peaks, heavy));
+        failures.stream().anyMatch(failure -> failure.startsWith(name + ":")) ? " FAILED" : "", peaks,
+        heavy));
   }
 
   void cell(String name, Period quiet, List<Peak> peaks, String heavy) throws IOException {

@@ -30,7 +30,8 @@ record Request(Function<Tenant, String> head, ByteBuffer body, int replies, int 
   static Request console(String route, List<List<String>> commands) {
     ByteBuffer body = Payloads.direct("{\"commands\":" + Payloads.json(commands) + "}");
     return new Request(
-        tenant -> post("/api/v1" + tenant.tablePath() + "/" + route, tenant.consoleToken(), body.limit()), body,
+        tenant -> post("/api/v1" + tenant.tablePath() + "/" + route, tenant.consoleToken(), body.limit()),
+        body,
         1, 0);
   }
 
