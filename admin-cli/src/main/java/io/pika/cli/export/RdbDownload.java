@@ -11,6 +11,7 @@ import io.pika.proxy.rdb.RdbType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.SocketTimeoutException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,10 +30,12 @@ import java.util.regex.Pattern;
 public final class RdbDownload {
   private static final String START = "$EOF:";
   private static final int MAX_ERROR_BYTES = 4096;
+  private static final Duration ERROR_TIMEOUT = Duration.ofSeconds(2);
   private static final Pattern TRAILING_ERROR = Pattern.compile("-ERR (export failed: [^\r\n]*)\r\n\\z");
 
   /** What has been received. */
-  public record Totals(long keys, long libraries, long hashesWithFieldTtls, long bytes) {}
+  public record Totals(long keys, long libraries, long hashesWithFieldTtls, long jsonDocuments,
+      long bloomFilters, long bytes) {}
 
   private final RedisConnection connection;
   private final Consumer<Totals> progress;
@@ -39,6 +43,8 @@ public final class RdbDownload {
   private long keys;
   private long libraries;
   private long hashesWithFieldTtls;
+  private long jsonDocuments;
+  private long bloomFilters;
 
   public RdbDownload(RedisConnection connection, Consumer<Totals> progress) {
     this.connection = connection;
@@ -95,8 +101,17 @@ public final class RdbDownload {
       String cause = closed
           ? "the node closed the connection before the end of the file"
           : damage.getMessage();
-      in.readNBytes(MAX_ERROR_BYTES);
+      readError(in);
       throw new IOException(trailingError(file).orElse("export failed: " + cause), damage);
+    }
+  }
+
+  private void readError(InputStream in) throws IOException {
+    connection.replyTimeout(ERROR_TIMEOUT);
+    try {
+      in.readNBytes(MAX_ERROR_BYTES);
+    } catch (SocketTimeoutException silent) {
+      // The damage happened on the way, so the node has nothing more to send.
     }
   }
 
@@ -105,6 +120,8 @@ public final class RdbDownload {
     @Override
     public void key(long database, byte[] name, String moduleType) {
       keys++;
+      jsonDocuments += moduleType.equals(RdbType.Kind.JSON.typeName()) ? 1 : 0;
+      bloomFilters += moduleType.equals(RdbType.Kind.BLOOM.typeName()) ? 1 : 0;
     }
 
     @Override
@@ -144,6 +161,6 @@ public final class RdbDownload {
   }
 
   private Totals totals(long bytes) {
-    return new Totals(keys, libraries, hashesWithFieldTtls, bytes);
+    return new Totals(keys, libraries, hashesWithFieldTtls, jsonDocuments, bloomFilters, bytes);
   }
 }

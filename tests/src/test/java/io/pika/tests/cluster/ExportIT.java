@@ -38,6 +38,8 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Exports are loaded into a real Redis and compared with their table. */
 final class ExportIT {
@@ -78,7 +80,8 @@ final class ExportIT {
       cluster.suspend(table);
     }
 
-    assertThat(export(0, table)).contains("keys: " + expected.size() + ", function libraries: 1");
+    assertThat(export(0, table)).contains("keys: " + expected.size() + ", function libraries: 1")
+        .doesNotContain("the file has");
     assertRedisHas(expected, table);
     redisCli(table, "--rdb");
     assertRedisHas(expected, table);
@@ -92,7 +95,13 @@ final class ExportIT {
     String large = "[" + "1.5,".repeat(50_000) + "null]";
     send("modules", "JSON.SET j $ " + large, "BF.RESERVE b 0.001 2", "BF.MADD b x y z",
         "EXPIREAT b 4000000000");
-    assertThat(export(0, "modules")).contains("keys: 2");
+    send("modules", "FT.CREATE titles SCHEMA title TEXT");
+    assertThat(export(0, "modules")).contains("keys: 2", "1 JSON document and needs the JSON module",
+        "1 Bloom filter and needs the RedisBloom module", "create these again: titles");
+    JsonNode report = exportAsJson("modules");
+    assertThat(report.get("requires"))
+        .hasToString("{\"redisVersion\":\"7.0\",\"modules\":[\"ReJSON\",\"bf\"]}");
+    assertThat(report.at("/leftOut/searchIndexes")).hasToString("[\"titles\"]");
     ImportTarget copy = ImportTarget.create(cluster.processes(), "modules-copy", directory);
     copy.run(0, file.toString());
     assertThat(copy.call("JSON.GET j").text()).isEqualTo(large);
@@ -139,6 +148,7 @@ final class ExportIT {
       assertThat(ImportTarget.send(redis, "HLEN h").number()).isEqualTo(200);
     }
     assertThat(export(0, "fields")).contains("needs Redis 7.4");
+    assertThat(exportAsJson("fields").at("/requires/redisVersion").asString()).isEqualTo("7.4");
     ImportTarget copy = ImportTarget.create(cluster.processes(), "fields-copy", directory);
     copy.run(0, file.toString());
     assertThat(copy.call(read.toString()).items()).isEqualTo(times);
@@ -265,6 +275,12 @@ final class ExportIT {
     } finally {
       process.destroy();
     }
+  }
+
+  /** The hints follow the JSON object. */
+  private JsonNode exportAsJson(String table) {
+    String output = export(0, table, "-o", "json");
+    return JsonMapper.shared().readTree(output.substring(output.indexOf('{'), output.lastIndexOf('}') + 1));
   }
 
   private String export(int exitCode, String table, String... options) {

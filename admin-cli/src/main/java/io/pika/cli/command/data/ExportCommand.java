@@ -19,7 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Locale;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +28,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "export", mixinStandardHelpOptions = true, description = {
     "Save a table as an RDB file that Redis 7.0 or later loads.",
@@ -68,18 +66,7 @@ public final class ExportCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException, ApiException {
     Libraries.quiet();
     Screen screen = output.screen(surroundings);
-    RdbDownload.Totals totals = download(target(), screen);
-    screen.done(
-        JsonMapper.shared().<ObjectNode>valueToTree(totals).put("table", source().label()).put("file",
-            file.toString()),
-        String.format(Locale.ROOT, "exported table %s to %s (%s; keys: %,d, function libraries: %d)",
-            source().label(),
-            file,
-            Cells.bytes(totals.bytes()), totals.keys(), totals.libraries()));
-    if (totals.hashesWithFieldTtls() > 0) {
-      screen.hint(
-          "the file has hash field TTLs and needs Redis 7.4 or later; for Valkey or an older Redis, use --no-field-ttls");
-    }
+    download(target(), screen).show(screen, source().label(), file);
     return ExitCode.OK;
   }
 
@@ -87,7 +74,7 @@ public final class ExportCommand implements Callable<Integer> {
     return new TableLogin(surroundings, manager, login, table);
   }
 
-  private RdbDownload.Totals download(Path target, Screen screen)
+  private ExportReport download(Path target, Screen screen)
       throws IOException, InterruptedException, ApiException {
     try (Conversation conversation = source().connect(password);
         Progress progress = new Progress(screen)) {
@@ -97,17 +84,29 @@ public final class ExportCommand implements Callable<Integer> {
       long expectedKeys = connection.call("DBSIZE") instanceof RedisReply.Int(long keys) ? keys : 0;
       Duration interval = Duration.ofMillis(screen.traits().errIsTerminal() ? 200 : 5000);
       shownAtNanos = System.nanoTime();
-      return new RdbDownload(connection, received -> {
+      List<String> indexes = searchIndexes(connection);
+      FieldTtls fieldTtls = noFieldTtls ? FieldTtls.DROP : FieldTtls.KEEP;
+      RdbDownload.Totals totals = new RdbDownload(connection, received -> {
         if (System.nanoTime() - shownAtNanos > interval.toNanos()) {
           shownAtNanos = System.nanoTime();
           progress.waiting("exporting " + source().label() + " " + (expectedKeys < received.keys()
               ? String.valueOf(received.keys())
               : Progress.bar(received.keys(), expectedKeys)) + " keys, " + Cells.bytes(received.bytes()));
         }
-      }).save(target, noFieldTtls ? FieldTtls.DROP : FieldTtls.KEEP);
+      }).save(target, fieldTtls);
+      return new ExportReport(totals, fieldTtls, indexes);
     } catch (RedisTrouble refused) {
       throw TableLogin.failure(String.valueOf(refused.getMessage()));
     }
+  }
+
+  /** Null if the table refuses to list them. A table that has no search commands has no indexes. */
+  private static @Nullable List<String> searchIndexes(RedisConnection connection) throws IOException {
+    RedisReply reply = connection.call("FT._LIST");
+    if (reply.isError()) {
+      return reply.text().matches("(?s).*(needs feature level|unknown command).*") ? List.of() : null;
+    }
+    return reply.items().stream().map(RedisReply::text).sorted().toList();
   }
 
   /** The final rename must not replace a device, a pipe or a symbolic link. */

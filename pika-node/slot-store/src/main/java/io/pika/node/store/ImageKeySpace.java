@@ -9,6 +9,7 @@ import io.pika.node.store.api.KeyRange;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.KeyVisitor;
 import io.pika.node.store.api.ScanPage;
+import io.pika.node.store.api.StoreException;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.format.PackedRows;
 import io.pika.node.store.slot.ElementWalks;
@@ -56,7 +57,7 @@ public final class ImageKeySpace implements KeySpace {
     this.lookups = new ImageWindow(image);
   }
 
-  /** Visits the keys that a client would see, in no particular order. */
+  /** Visits the keys that a client would see, in no particular order. Throws if the slot counts more keys than it has. */
   public void forEach(BiConsumer<byte[], Entry> visitor) {
     if (image.summary().keys() == 0) {
       return;
@@ -65,8 +66,10 @@ public final class ImageKeySpace implements KeySpace {
     OrphanedKeys orphans = marker == null ? null : OrphanedKeys.decode(marker);
     List<Map.Entry<byte[], byte[]>> batch = new ArrayList<>();
     long bytes = 0;
+    long found = 0;
     try (ImageWalk rows = rows(Layout.META_FROM, Layout.META_TO, KeyRange.Order.UP)) {
       while (rows.next()) {
+        found++;
         byte[] key = Layout.userKey(rows.key());
         if (!Layout.expired(rows.value(), nowMs) && (orphans == null || orphans.isOwn(slot, key))) {
           batch.add(Map.entry(key, rows.value()));
@@ -77,6 +80,10 @@ public final class ImageKeySpace implements KeySpace {
           bytes = 0;
         }
       }
+    }
+    if (orphans == null && found < image.summary().keys()) {
+      throw new StoreException(StoreException.Kind.DAMAGED,
+          "slot " + slot + " counts " + image.summary().keys() + " keys, but only " + found + " can be read");
     }
     drain(batch, visitor);
   }
