@@ -10,9 +10,9 @@ public final class SymbolWriter extends Writer {
   private static final String SYMBOLS = "✓…└";
   private static final String ASCII = "+>-";
 
-  private final Writer out;
+  private final PrintWriter out;
 
-  private SymbolWriter(Writer out) {
+  private SymbolWriter(PrintWriter out) {
     this.out = out;
   }
 
@@ -31,7 +31,10 @@ public final class SymbolWriter extends Writer {
 
   @Override
   public void flush() throws IOException {
-    out.flush();
+    // A PrintWriter keeps its errors to itself. Asking for them also flushes it.
+    if (out.checkError()) {
+      throw new IOException("cannot write the output");
+    }
   }
 
   @Override

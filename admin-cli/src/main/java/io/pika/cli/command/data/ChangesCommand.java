@@ -55,7 +55,10 @@ public final class ChangesCommand implements Callable<Integer> {
         for (RedisReply change : reply.get(1).items()) {
           out.println(ChangeLine.of(change.items()));
         }
-        if (out.checkError() || (!follow && reply.get(2).number() == 0)) {
+        if (out.checkError()) {
+          throw new IOException("the output is incomplete: its pipe was closed or its disk is full");
+        }
+        if (!follow && reply.get(2).number() == 0) {
           return ExitCode.OK;
         }
         reply = read(conversation, reply.getFirst().text(), follow ? List.of("BLOCK", "15000") : List.of());
