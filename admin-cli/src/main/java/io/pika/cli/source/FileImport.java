@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
 
 /** Imports files: an RDB file, an append only file with or without one at its start, or several of them. */
 public final class FileImport {
@@ -24,18 +25,16 @@ public final class FileImport {
   private final ImportOptions options;
   private final ImportRun run;
 
-  public FileImport(ImportOptions options, Tally tally, Meter meter) {
+  public FileImport(ImportOptions options, Tally tally, Meter meter, DeferredExpiry expiry) {
     this.options = options;
-    this.run = new ImportRun(options, tally, meter, new DeferredExpiry(), "");
+    this.run = new ImportRun(options, tally, meter, expiry, "");
   }
 
   /** @param input the standard input */
   public ImportResult run(InputStream input) throws IOException, ImportTrouble {
     try (run) {
       try {
-        ImportResult result = options.source().equals(STANDARD_INPUT) ? readInput(input) : readFiles();
-        run.verifyFile();
-        return result;
+        return options.source().equals(STANDARD_INPUT) ? readInput(input) : readFiles();
       } catch (LogDamage | RdbDamage | ZipException damage) {
         // No later run gets past the damage, so none would restore the deadlines.
         run.restoreExpiry();
@@ -52,7 +51,7 @@ public final class FileImport {
       run.expectLog();
     }
     readPart(in, new Part("the standard input", 0, true));
-    return run.end("");
+    return end("", null);
   }
 
   private ImportResult readFiles() throws IOException, ImportTrouble {
@@ -82,7 +81,14 @@ public final class FileImport {
         }
       }
     }
-    return run.end(from == 0 ? "" : "byte " + from);
+    return end(from == 0 ? "" : "byte " + from, files.parts().getFirst().path());
+  }
+
+  private ImportResult end(String from, @Nullable Path file) throws IOException {
+    ImportResult result = run.end(from);
+    run.meter().finishCopy();
+    run.verifyFile(file);
+    return result;
   }
 
   /** @param start its first byte's offset in all files @param isLast only then it may end anywhere */
@@ -128,6 +134,10 @@ public final class FileImport {
           + " that begins at byte " + (source.safe().offset() - part.start);
       if (!part.isLast) {
         throw new LogDamage(where + ", and is not the last of its files");
+      }
+      // A crashed Redis leaves such a file, but in a pipe it more likely means that the transfer broke.
+      if (options.source().equals(STANDARD_INPUT)) {
+        run.tally().leftOut("incomplete commands, and any that followed", 1, where);
       }
       run.tally().note(where + "; everything before it was imported, as Redis does");
     }

@@ -22,6 +22,11 @@ public record ImportOptions(String source, RedisAddress table, Choice choice,
     boolean skipModules) {
   /** Whether the table is compared with the source at the end. */
   boolean verifies() {
-    return !dryRun && (sampleKeys > 0 || sampleShare > 0) && !existing.equals(Optional.of(Existing.SKIP));
+    return looksForMissingKeys() && !existing.equals(Optional.of(Existing.SKIP));
+  }
+
+  /** Keys that the table kept may differ from the source, but none may be missing. */
+  boolean looksForMissingKeys() {
+    return !dryRun && (sampleKeys > 0 || sampleShare > 0);
   }
 }

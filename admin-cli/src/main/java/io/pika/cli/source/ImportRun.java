@@ -26,7 +26,10 @@ import io.pika.cli.transfer.Tally;
 import io.pika.cli.transfer.ValueTaker;
 import io.pika.cli.transfer.Verifier;
 import io.pika.proxy.rdb.UnsupportedPart;
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,6 +92,14 @@ final class ImportRun implements AutoCloseable {
     if (identity != null) {
       stateFile = new StateFile(statePath());
       begun = begun(stateFile, identity);
+      if (begun.isPresent() && begun.get().place() != null && isTableEmpty()) {
+        tally.note("the table has none of the keys of the earlier run, so the import started again");
+        begun = Optional.empty();
+      }
+      if (begun.isEmpty()) {
+        // A spool without its checkpoint holds an old snapshot.
+        ReplicaImport.delete(spoolDirectory());
+      }
     }
     State state = begun.orElseGet(
         () -> new State(identity == null ? "" : identity, options.table().identity(), newRun(), null,
@@ -219,24 +230,54 @@ final class ImportRun implements AutoCloseable {
     return Verifier.compare(options.table(), samples).stream().map(Verifier.Difference::sample).toList();
   }
 
-  /** Ends the verification of a file, and reports its extent. */
-  void verifyFile() throws IOException {
-    if (!options.verifies()) {
+  /**
+   * Ends the verification of a file, and reports its extent.
+   *
+   * @param file null for standard input, which cannot be read again
+   */
+  void verifyFile(@Nullable Path file) throws IOException {
+    if (!options.looksForMissingKeys()) {
       return;
     }
     if (replaysLog || tally.commands() > 0) {
-      tally.note("verification covers a sample of the snapshot and of strings last written by SET,"
+      noteExtent("a sample of the snapshot and of strings last written by SET,"
           + " not the results of other commands or the key count");
-    } else if (resumed) {
-      tally.note("verification covers a sample of the keys that this run read, not the key count");
+      return;
+    }
+    boolean counts = options.verifies() && !resumed;
+    long missing = counts ? compareKeyCount() : 0;
+    if (counts && !tableHadKeys && expiringKeys == 0 && options.choice().database().isPresent()) {
+      noteExtent("the sampled keys, as read from the file, and the key count");
+    } else if (file == null) {
+      tally.note(
+          "standard input cannot be read again, and here the key count does not prove that no key is missing");
     } else {
-      tally.note("verification covers the sampled keys, as read from the file, and the key count");
-      compareKeyCount();
+      noteExtent("the sampled keys, as read from the file, and the presence of its keys");
+      lookUpKeys(file);
+      return;
+    }
+    // With several databases, one name may have been written more than once.
+    if (missing > 0 && options.choice().database().isPresent()) {
+      tally.mismatch(new Omissions.Omission("missing keys", missing, List.of()));
     }
   }
 
-  /** Finds extra and missing keys by their number. A file cannot be asked which they are. */
-  private void compareKeyCount() throws IOException {
+  private void noteExtent(String extent) {
+    if (options.verifies()) {
+      tally.note("verification covers " + extent);
+    }
+  }
+
+  /** Reports the keys of an imported RDB file that the table lacks. */
+  void lookUpKeys(Path file) throws IOException {
+    try (BufferedInputStream raw = new BufferedInputStream(Files.newInputStream(file));
+        InputStream in = FileFormat.contents(raw, file.toString())) {
+      new RdbKeyCheck(options, meter).find(in).forEach(tally::mismatch);
+    }
+  }
+
+  /** Reports extra keys by their number, and returns how many are missing at least. */
+  private long compareKeyCount() throws IOException {
     try (RedisConnection connection = RedisConnection.open(options.table(), REPLY)) {
       long keys = connection.demand("DBSIZE").number();
       Omissions.Omission extra = new Omissions.Omission("keys that the source does not have",
@@ -246,11 +287,7 @@ final class ImportRun implements AutoCloseable {
       } else if (extra.count() > 0) {
         tally.mismatch(extra);
       }
-      // With several databases, one name may have been written more than once.
-      long missing = tally.keys() - expiringKeys - keys;
-      if (missing > 0 && options.choice().database().isPresent()) {
-        tally.mismatch(new Omissions.Omission("missing keys", missing, List.of()));
-      }
+      return tally.keys() - expiringKeys - keys;
     }
   }
 
@@ -275,7 +312,9 @@ final class ImportRun implements AutoCloseable {
       stateFile.delete();
     }
     if (!options.dryRun() && !options.verifies() && compared == 0) {
-      tally.note("the table was not compared with the source");
+      tally.note(options.looksForMissingKeys()
+          ? "with --skip-existing, values are not compared with the source"
+          : "the table was not compared with the source");
     }
     return new ImportResult(tally, compared, different, from);
   }
@@ -347,6 +386,12 @@ final class ImportRun implements AutoCloseable {
     }
     throw new ImportTrouble(file.path() + " is the state of an import of " + state.source() + " into "
         + state.table() + "; delete it, or name another file with --state");
+  }
+
+  private boolean isTableEmpty() throws IOException {
+    try (RedisConnection connection = RedisConnection.open(options.table(), REPLY)) {
+      return connection.call("DBSIZE") instanceof RedisReply.Int(long keys) && keys == 0;
+    }
   }
 
   private void inspectTable() throws IOException, ImportTrouble {

@@ -101,6 +101,8 @@ final class LogSource {
                 "it involves several databases, and a table has only one");
           } else if (choice.takesDatabase(database) || isServerWide(request)) {
             apply(request, after);
+          } else {
+            tally.otherDatabaseCommand(database);
           }
         }
       }

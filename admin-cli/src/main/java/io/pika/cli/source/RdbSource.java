@@ -22,7 +22,7 @@ import java.util.Set;
 
 /** Gives the keys of an RDB file to a taker. */
 final class RdbSource implements RdbFile.ModuleListener {
-  private static final Set<RdbType> EXPIRING_HASHES = Set.of(RdbType.HASH_METADATA, RdbType.HASH_LISTPACK_EX,
+  static final Set<RdbType> EXPIRING_HASHES = Set.of(RdbType.HASH_METADATA, RdbType.HASH_LISTPACK_EX,
       RdbType.HASH_VALKEY);
 
   private final ImportRun run;
@@ -51,6 +51,9 @@ final class RdbSource implements RdbFile.ModuleListener {
       switch (entry) {
         case null -> {
           taker.end(before);
+          if (!file.wasChecksummed()) {
+            tally.note("the snapshot has no checksum, so damage within its values cannot be noticed");
+          }
           return;
         }
         case Key key ->

@@ -36,6 +36,7 @@ final class ReplicaImport {
   private final Following following;
   private final BooleanSupplier stopped;
   private final ImportRun run;
+  private ServerInfo infoAtStop = new ServerInfo("");
 
   /** @param stopped somebody has said stop */
   ReplicaImport(ImportRun run, RedisAddress source, Following following, BooleanSupplier stopped) {
@@ -44,6 +45,11 @@ final class ReplicaImport {
     this.following = following;
     this.stopped = stopped;
     this.run = run;
+  }
+
+  /** The source's INFO from just before the last write that was followed; empty unless the user stopped the import. */
+  ServerInfo infoAtStop() {
+    return infoAtStop;
   }
 
   void transfer() throws IOException, ImportTrouble {
@@ -77,6 +83,10 @@ final class ReplicaImport {
     }
     if (following == Following.SNAPSHOT || options.dryRun()) {
       readRdb(directory, start);
+      // The source may have moved on, so only the snapshot can prove that a key is missing.
+      if (options.looksForMissingKeys()) {
+        run.lookUpKeys(directory.resolve("dump.rdb"));
+      }
     } else {
       try (Spool spool = Spool.open(directory, identity.start());
           ReplicaLink link = open == null ? resumed(identity, spool) : open;
@@ -170,6 +180,15 @@ final class ReplicaImport {
       stopOffset = Long.MAX_VALUE;
       while (true) {
         receiver.check();
+        if (stopOffset == Long.MAX_VALUE && stopped.getAsBoolean()) {
+          infoAtStop = questions.ask(ServerInfo::read);
+          stopOffset = askOffset(questions);
+        }
+        // A source that is still being written may never let the spool run empty.
+        if (stopOffset <= reader.offset() && !log.isInTransaction()) {
+          taker.end(log.safe());
+          return;
+        }
         Request request = reader.taken();
         if (request != null) {
           log.take(request, reader.offset());
@@ -189,16 +208,19 @@ final class ReplicaImport {
     }
 
     private boolean isOver(SourceClient questions) throws IOException {
-      boolean stopping = stopped.getAsBoolean();
+      boolean caughtUp = askOffset(questions) <= in.at() && !log.isInTransaction();
+      return stopOffset <= in.at() || caughtUp && following == Following.UNTIL_CAUGHT_UP;
+    }
+
+    private long askOffset(SourceClient questions) throws IOException {
       Matcher told = OFFSET
           .matcher(questions.ask(connection -> connection.demand("INFO", "replication")).text());
-      sourceOffset = told.find() ? Long.parseLong(told.group(1)) : spool.end();
-      run.meter().lagBytes(Math.max(0, sourceOffset - reader.offset()));
-      boolean caughtUp = sourceOffset <= in.at() && !log.isInTransaction();
-      if (stopping) {
-        stopOffset = Math.min(stopOffset, sourceOffset);
+      if (!told.find()) {
+        throw new IOException("the source does not report master_repl_offset, so its lag is unknown");
       }
-      return stopOffset <= in.at() || caughtUp && following == Following.UNTIL_CAUGHT_UP;
+      sourceOffset = Long.parseLong(told.group(1));
+      run.meter().lagBytes(Math.max(0, sourceOffset - reader.offset()));
+      return sourceOffset;
     }
 
     private void waitForMore() throws InterruptedIOException {

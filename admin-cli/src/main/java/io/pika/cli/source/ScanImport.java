@@ -1,6 +1,5 @@
 package io.pika.cli.source;
 
-import io.pika.cli.redis.RedisAddress;
 import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.redis.RedisReply;
 import io.pika.cli.redis.RedisTrouble;
@@ -23,18 +22,15 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Imports a server that runs and takes no replicas, key by key: small ones by {@code DUMP}, others and those of servers
- * without it by commands that every Redis and Pika has, page by page. What is written there meanwhile may be missed. Codis
- * proxies know no {@code SCAN}; there each of 1,024 slots is scanned.
+ * without it by commands that every Redis and Pika has, page by page. What is written there meanwhile may be missed.
  */
 final class ScanImport {
   private static final Duration MAX_OUTAGE = Duration.ofSeconds(60);
-  private static final byte[] PAGE = ascii("200");
-  private static final int CODIS_SLOTS = 1024;
+  private static final int PAGE_KEYS = 200;
   /** Of what is longer nobody asks for the whole. */
   private static final long ELEMENTS_MAX = 512;
   private static final long STRING_MAX = 64 << 10;
@@ -42,7 +38,8 @@ final class ScanImport {
   private static final double NANOS = 1e9;
 
   private final ImportOptions options;
-  private final RedisAddress source;
+  private final Shard shard;
+  private final KeyListing listing;
   private final long keysPerSecond;
   private final ImportRun run;
   private final ScanExtras extras;
@@ -56,7 +53,8 @@ final class ScanImport {
   /** @param keysPerSecond no more than that; 0: as many as can be */
   ScanImport(ImportRun run, Shard shard, long keysPerSecond) {
     this.options = run.options();
-    this.source = shard.address();
+    this.shard = shard;
+    this.listing = new KeyListing(shard);
     this.classicPika = shard.info().isClassicPika();
     this.extras = new ScanExtras(shard.info(), run.tally());
     this.keysPerSecond = keysPerSecond;
@@ -70,41 +68,34 @@ final class ScanImport {
     if (options.choice().database().isEmpty()) {
       throw new ImportTrouble("a scan reads one database at a time; give --db N");
     }
-    try (SourceClient client = new SourceClient(
-        source.withDatabase(options.choice().database().getAsLong() == 0
-            ? null
-            : Long.toString(options.choice().database().getAsLong())),
+    try (SourceClient client = new SourceClient(shard.address(options.choice().database().getAsLong()),
         MAX_OUTAGE)) {
-      Place.InScan place = run.start() instanceof Place.InScan found ? found : new Place.InScan(0, "0");
+      Place.InScan place = run.start() instanceof Place.InScan found ? found : KeyListing.START;
       began = System.nanoTime();
       KeyTaker taker = run.keys();
       extras.countOtherDatabases(options.choice());
-      boolean codis = client.ask(connection -> {
+      RedisReply probe = client.ask(connection -> {
         extras.copyFunctions(connection, taker);
-        RedisReply probe = connection.call("PEXPIRETIME", "0");
-        tellsInstants = !probe.isError() || probe.text().startsWith("MOVED");
-        return connection.call("SCAN", "0", "COUNT", "1").isError();
+        return connection.call("PEXPIRETIME", "0");
       });
-      do {
+      tellsInstants = !probe.isError() || probe.text().startsWith("MOVED");
+      while (!listing.isFinished(place)) {
         Place.InScan from = place;
-        String cursor = client
-            .ask(connection -> copyPage(connection, page(connection, from, codis).items(), taker, from));
-        place = cursor.equals("0") && codis
-            ? new Place.InScan(place.part() + 1, "0")
-            : new Place.InScan(place.part(), cursor);
+        place = client.ask(connection -> copyPage(connection, taker, from));
         taker.reached(place);
-      } while (codis ? place.part() < CODIS_SLOTS : !place.cursor().equals("0"));
+      }
       taker.end(place);
       run.compare();
     }
   }
 
-  /** Returns the next cursor. */
-  private String copyPage(RedisConnection connection, List<RedisReply> page, KeyTaker taker,
-      Place.InScan place) throws IOException {
+  /** Returns where the next page starts. */
+  private Place.InScan copyPage(RedisConnection connection, KeyTaker taker, Place.InScan place)
+      throws IOException {
+    KeyListing.Page page = listing.read(connection, place, PAGE_KEYS);
     try {
-      copy(connection, page.get(1).items(), taker, place);
-      return page.get(0).text();
+      copy(connection, page.keys(), taker, place);
+      return page.next();
     } catch (IOException lost) {
       // The page may be read again; pieces of this attempt must not arrive among those of the next.
       taker.end(place);
@@ -112,19 +103,7 @@ final class ScanImport {
     }
   }
 
-  private static RedisReply page(RedisConnection connection, Place.InScan place, boolean codis)
-      throws IOException {
-    RedisReply page = codis
-        ? connection.call(ascii("SLOTSSCAN"), ascii(Long.toString(place.part())), ascii(place.cursor()),
-            ascii("COUNT"), PAGE)
-        : connection.call(ascii("SCAN"), ascii(place.cursor()), ascii("COUNT"), PAGE);
-    if (page.isError()) {
-      throw new RedisTrouble("the source can be neither replicated nor scanned: " + page.text());
-    }
-    return page;
-  }
-
-  private void copy(RedisConnection connection, List<RedisReply> names, KeyTaker taker, Place.InScan place)
+  private void copy(RedisConnection connection, List<byte[]> names, KeyTaker taker, Place.InScan place)
       throws IOException {
     List<Seen> small = new ArrayList<>();
     List<Seen> large = new ArrayList<>();
@@ -173,14 +152,18 @@ final class ScanImport {
   }
 
   /** Types, times and sizes, in two exchanges for all. */
-  private void look(RedisConnection connection, List<RedisReply> names, List<Seen> small, List<Seen> large)
+  private void look(RedisConnection connection, List<byte[]> names, List<Seen> small, List<Seen> large)
       throws IOException {
     List<byte[]> wanted = new ArrayList<>();
-    for (RedisReply name : names) {
-      if (options.choice().takesKey(name.bytes())) {
-        wanted.add(name.bytes());
-        connection.send(ascii("TYPE"), name.bytes());
-        connection.send(ascii(tellsInstants ? "PEXPIRETIME" : "PTTL"), name.bytes());
+    for (byte[] name : names) {
+      if (listing.isInternal(name)) {
+        run.tally().skipped().add("keys of Pika's slot index", 1, "_internal:*");
+      } else if (!listing.isOwned(name)) {
+        run.tally().skipped().add("keys left behind in another shard's slots", 1, Tally.shown(name));
+      } else if (options.choice().takesKey(name)) {
+        wanted.add(name);
+        connection.send(ascii("TYPE"), name);
+        connection.send(ascii(tellsInstants ? "PEXPIRETIME" : "PTTL"), name);
       } else {
         run.tally().unmatched();
       }
@@ -190,8 +173,11 @@ final class ScanImport {
     for (byte[] name : wanted) {
       RedisReply type = connection.read();
       RedisReply expiry = connection.read();
-      Kind kind = kind(type.text().toUpperCase(Locale.ROOT));
+      Kind kind = kind(type.text());
       if (kind != null) {
+        if (expiry.isError()) {
+          run.tally().leftOut("expiry times that the source refuses to report", 1, Tally.shown(name));
+        }
         seen.add(new Seen(name, kind, instantMs(expiry)));
       } else if (type.isError()) {
         run.tally().leftOut("keys that the source refuses to read (" + type.text().split(" ")[0] + ")", 1,
@@ -291,9 +277,10 @@ final class ScanImport {
     };
   }
 
-  private static @Nullable Kind kind(String type) {
+  /** The kind for a reply to TYPE; null for none, or an unsupported module's. */
+  static @Nullable Kind kind(String type) {
     // Classic Pika calls a stream "streams".
-    return type.equals("STREAMS") ? Kind.STREAM : Kind.named(type);
+    return type.equalsIgnoreCase("streams") ? Kind.STREAM : Kind.named(type);
   }
 
   private static byte[] ascii(String text) {

@@ -14,6 +14,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
@@ -22,7 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Imports a running source: one server, or all shards of a Redis Cluster in parallel. No shard writes before all have checked the
+ * Imports a running source: one server, or all shards of a Redis Cluster or Codis in parallel. No shard writes before all have checked the
  * table, and none drops its resume state before all have finished.
  */
 public final class ServerImport implements AutoCloseable {
@@ -41,19 +45,27 @@ public final class ServerImport implements AutoCloseable {
   private final Reading reading;
   private final Tally tally;
   private final Meter meter;
+  private final DeferredExpiry expiry;
+  private final Map<Shard, ServerInfo> infoAtStop = new ConcurrentHashMap<>();
   private final Map<Shard, ImportRun> runs = new LinkedHashMap<>();
   private volatile boolean scanned;
 
-  public ServerImport(ImportOptions options, Reading reading, Tally tally, Meter meter) {
+  public ServerImport(ImportOptions options, Reading reading, Tally tally, Meter meter,
+      DeferredExpiry expiry) {
     this.options = options;
     this.reading = reading;
     this.tally = tally;
     this.meter = meter;
+    this.expiry = expiry;
   }
 
   public ImportResult run(RedisAddress source) throws IOException, ImportTrouble, InterruptedException {
     List<Shard> shards = Shard.discover(source);
-    DeferredExpiry expiry = new DeferredExpiry();
+    boolean codis = shards.getFirst().codis() != null;
+    if (codis && reading.following != Following.SNAPSHOT) {
+      throw new IOException("a Codis proxy cannot be followed; stop the writers and import it without"
+          + " --follow or --until-caught-up");
+    }
     for (Shard shard : shards) {
       ImportRun run = new ImportRun(options, tally, meter.addPart(), expiry, shard.suffix());
       runs.put(shard, run);
@@ -62,35 +74,83 @@ public final class ServerImport implements AutoCloseable {
     }
     transferAll();
     ImportResult result = end();
+    meter.finishCopy();
     if (shards.getFirst().isClustered()) {
-      tally.note("the source is a Redis Cluster of " + Cells.count(shards.size(), "shards"));
-      if (!layout(Shard.discover(source)).equals(layout(shards))) {
-        throw new RedisTrouble(
-            "slots moved between the source's shards during the import, so keys may be missing; import again into an empty table");
-      }
+      tally.note(codis
+          ? "the source is Codis, and its servers were read directly: "
+              + shards.stream().map(Shard::address).toList()
+          : "the source is a Redis Cluster of " + Cells.count(shards.size(), "shards"));
     }
-    if (options.verifies() && options.choice().database().isPresent()) {
+    if ((codis || shards.getFirst().isClustered())
+        && !layout(Shard.discover(source)).equals(layout(shards))) {
+      throw new RedisTrouble(
+          "slots moved between the source's shards during the import, so keys may be missing; import again into an empty table");
+    }
+    if (options.looksForMissingKeys()) {
       compare(shards);
-    } else if (options.verifies()) {
-      tally.note("with --db all, verification covers only the sampled keys");
     }
     return result;
   }
 
   /** A snapshot is right for its instant even if the source has moved on. A scan and a cutover are right only if they are equal now. */
   private void compare(List<Shard> shards) throws IOException, InterruptedException {
-    try (SourceComparison comparison = new SourceComparison(options, shards, tally, meter)) {
-      if (!scanned && reading.following == Following.SNAPSHOT && !canRead(shards.getFirst())) {
-        tally.note("the source allows only replication, so the table was compared only with its snapshot");
-        return;
+    if (!scanned && reading.following == Following.SNAPSHOT && !canRead(shards.getFirst())) {
+      tally.note("the source allows only replication, so the table was compared only with its snapshot");
+      return;
+    }
+    List<Omissions.Omission> found = new ArrayList<>();
+    for (Shard shard : shards) {
+      for (long database : databases(shard)) {
+        found.addAll(new MissingKeys(options, shard, database, tally, meter).find(reading.keysPerSecond));
       }
-      List<Omissions.Omission> found = comparison.run(reading.keysPerSecond);
+    }
+    try (SourceComparison comparison = new SourceComparison(options, shards, tally, meter)) {
+      if (options.verifies() && options.choice().database().isPresent()) {
+        found.addAll(comparison.run(reading.keysPerSecond));
+      } else if (options.verifies()) {
+        tally.note("with --db all, verification covers only the sampled keys and the presence of the others");
+      }
       if (scanned || reading.following == Following.UNTIL_STOPPED || comparison.isSourceUnchanged()) {
         found.forEach(tally::mismatch);
       } else {
         found.forEach(each -> tally
             .note("the source is being written to; by now the table differs by " + each.describe()));
       }
+      for (Shard shard : shards) {
+        checkCurrent(shard, comparison.info(shard));
+      }
+    }
+  }
+
+  private Set<Long> databases(Shard shard) {
+    OptionalLong chosen = options.choice().database();
+    Set<Long> databases = new TreeSet<>(Set.of(chosen.orElse(0)));
+    if (chosen.isEmpty()) {
+      databases.addAll(shard.info().keysByDatabase().keySet());
+    }
+    return databases;
+  }
+
+  /** Reports writes that the table cannot have, and that a sample of its values would probably overlook. */
+  private void checkCurrent(Shard shard, ServerInfo now) {
+    if (now.field("master_link_status").equals("down")) {
+      tally.note(shard.address() + " is a replica that has lost its master, so it may lack recent writes");
+    }
+    ServerInfo atStop = infoAtStop.get(shard);
+    long writes = atStop == null || reading.following != Following.UNTIL_STOPPED
+        ? 0
+        : now.writesSince(atStop);
+    if (writes == 0) {
+      return;
+    }
+    Omissions.Omission late = new Omissions.Omission("writes that the source took after the stop", writes,
+        List.of());
+    // The counter covers all keys of all databases, and on a replica also their expiry.
+    if (now.field("role").equals("master") && options.choice().match() == null
+        && now.keysByDatabase().keySet().stream().allMatch(options.choice()::takesDatabase)) {
+      tally.mismatch(late);
+    } else {
+      tally.note("the table may lack " + late.describe());
     }
   }
 
@@ -101,7 +161,8 @@ public final class ServerImport implements AutoCloseable {
   }
 
   private static List<String> layout(List<Shard> shards) {
-    return shards.stream().map(Shard::slots).toList();
+    CodisProxy codis = shards.getFirst().codis();
+    return codis == null ? shards.stream().map(Shard::slots).toList() : codis.servers();
   }
 
   /** The first failure interrupts the other shards. */
@@ -130,9 +191,11 @@ public final class ServerImport implements AutoCloseable {
   }
 
   private void transfer(Shard shard, ImportRun run) throws IOException, ImportTrouble {
-    if (!reading.scan) {
+    if (!reading.scan && shard.codis() == null) {
       try {
-        new ReplicaImport(run, shard.address(), reading.following, reading.stopped).transfer();
+        ReplicaImport replica = new ReplicaImport(run, shard.address(), reading.following, reading.stopped);
+        replica.transfer();
+        infoAtStop.put(shard, replica.infoAtStop());
         return;
       } catch (ReplicationRefusedException refused) {
         if (reading.following != Following.SNAPSHOT) {

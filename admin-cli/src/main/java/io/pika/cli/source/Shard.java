@@ -4,6 +4,7 @@ import io.pika.cli.redis.RedisAddress;
 import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.redis.RedisReply;
 import io.pika.cli.redis.RedisTrouble;
+import io.pika.proxy.routing.SlotHash;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,23 +12,31 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server that holds the source's keys, or some of them.
  *
- * @param slots its hash slots in a Redis Cluster, as ascending ranges; empty for a server that holds all keys
+ * @param slots its hash slots in a Redis Cluster or in Codis, as ascending ranges; empty for a server or proxy that has all keys
+ * @param codis null unless this is a Codis proxy, or a server that was found through one
  */
-record Shard(RedisAddress address, String slots, ServerInfo info) {
+record Shard(RedisAddress address, String slots, ServerInfo info, @Nullable CodisProxy codis) {
   private static final Duration REPLY = Duration.ofSeconds(60);
-  static final int CLUSTER_SLOTS = 16384;
+  private static final int CLUSTER_SLOTS = 16384;
 
-  /** The server itself, or every master of the Redis Cluster that it belongs to, in slot order. */
+  /** The server itself, or every master of its Redis Cluster, or the servers that a Codis proxy cannot scan; in slot order. */
   static List<Shard> discover(RedisAddress seed) throws IOException {
     try (RedisConnection connection = RedisConnection.open(seed, REPLY)) {
       ServerInfo info = ServerInfo.read(connection);
       boolean clustered = info.field("cluster_enabled").equals("1");
+      Optional<CodisProxy> codis = clustered ? Optional.empty() : CodisProxy.detect(connection);
+      if (codis.isPresent()) {
+        return codis.get().shards(seed, connection);
+      }
       if (clustered || info.text().isEmpty()) {
         RedisReply ranges = connection.call("CLUSTER", "SLOTS");
         if (!ranges.isError()) {
@@ -38,7 +47,7 @@ record Shard(RedisAddress address, String slots, ServerInfo info) {
               "the source is a Redis Cluster, and finding its shards needs CLUSTER SLOTS: " + ranges.text());
         }
       }
-      return List.of(new Shard(seed, "", info));
+      return List.of(new Shard(seed, "", info, null));
     }
   }
 
@@ -81,18 +90,29 @@ record Shard(RedisAddress address, String slots, ServerInfo info) {
         throw new RedisTrouble(
             master + " is migrating slots, so keys could be missed; import when that has finished");
       }
-      return new Shard(master, slots, ServerInfo.read(connection));
+      return new Shard(master, slots, ServerInfo.read(connection), null);
     }
   }
 
-  BitSet slotSet() {
+  RedisAddress address(long database) {
+    return address.withDatabase(database == 0 ? null : Long.toString(database));
+  }
+
+  /** Tests whether a key belongs to one of this shard's slots. */
+  Predicate<byte[]> ownership() {
+    if (!isClustered()) {
+      return _ -> true;
+    }
     BitSet set = new BitSet();
-    for (String range : (isClustered() ? slots : "0-" + (CLUSTER_SLOTS - 1)).split(",", -1)) {
+    for (String range : slots.split(",", -1)) {
       String[] ends = range.split("-", 2);
       set.set(Integer.parseInt(ends[0]), Integer.parseInt(ends[1]) + 1);
     }
-    return set;
+    CodisProxy proxy = codis;
+    return key -> set.get(proxy == null ? SlotHash.slot(key, CLUSTER_SLOTS) : proxy.slot(key));
   }
+
+  boolean isCodisProxy() { return codis != null && !isClustered(); }
 
   boolean isClustered() { return !slots.isEmpty(); }
 

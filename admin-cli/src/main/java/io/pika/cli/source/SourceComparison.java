@@ -7,16 +7,15 @@ import io.pika.cli.transfer.Omissions;
 import io.pika.cli.transfer.Samples;
 import io.pika.cli.transfer.Tally;
 import io.pika.cli.transfer.Verifier;
-import io.pika.proxy.routing.SlotHash;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -41,17 +40,16 @@ final class SourceComparison implements AutoCloseable {
     this.options = options;
     this.tally = tally;
     this.meter = meter;
-    long database = options.choice().database().orElseThrow();
+    long database = options.choice().database().orElse(0);
     for (Shard shard : shards) {
-      sources.put(shard, new SourceClient(
-          shard.address().withDatabase(database == 0 ? null : Long.toString(database)), REPLY));
+      sources.put(shard, new SourceClient(shard.address(database), REPLY));
     }
   }
 
   /** @param keysPerSecond 0: no limit */
   List<Omissions.Omission> run(long keysPerSecond) throws IOException, InterruptedException {
-    Map<Shard, BitSet> slots = sources.keySet().stream()
-        .collect(Collectors.toMap(shard -> shard, Shard::slotSet));
+    Map<Shard, Predicate<byte[]>> owners = sources.keySet().stream()
+        .collect(Collectors.toMap(shard -> shard, Shard::ownership));
     try (RedisConnection table = RedisConnection.open(options.table(), REPLY)) {
       String cursor = "0";
       do {
@@ -62,11 +60,9 @@ final class SourceComparison implements AutoCloseable {
           keys.add(key.bytes());
         }
         for (Map.Entry<Shard, SourceClient> source : sources.entrySet()) {
-          BitSet owned = Objects.requireNonNull(slots.get(source.getKey()));
+          Predicate<byte[]> owned = Objects.requireNonNull(owners.get(source.getKey()));
           compareKeys(source.getValue(), source.getKey().info(), table, keys.stream()
-              .filter(
-                  key -> options.choice().takesKey(key) && owned.get(SlotHash.slot(key, Shard.CLUSTER_SLOTS)))
-              .toList());
+              .filter(key -> options.choice().takesKey(key) && owned.test(key)).toList());
         }
         meter.addExpiryChecks(keys.size());
         Thread.sleep(keysPerSecond == 0 ? 0 : 1000L * keys.size() / keysPerSecond);
@@ -107,7 +103,8 @@ final class SourceComparison implements AutoCloseable {
     }
   }
 
-  private static List<RedisReply> askEach(RedisConnection connection, String command, List<byte[]> keys)
+  /** Sends one command for each key in a pipeline, and returns the replies. */
+  static List<RedisReply> askEach(RedisConnection connection, String command, List<byte[]> keys)
       throws IOException {
     for (byte[] key : keys) {
       connection.send(command.getBytes(StandardCharsets.US_ASCII), key);
@@ -152,6 +149,11 @@ final class SourceComparison implements AutoCloseable {
     } catch (IOException closed) {
       return false;
     }
+  }
+
+  /** The shard's INFO as it is now. */
+  ServerInfo info(Shard shard) throws IOException {
+    return Objects.requireNonNull(sources.get(shard)).ask(ServerInfo::read);
   }
 
   /** False if the source took writes since the import began, or does not tell. */

@@ -80,6 +80,11 @@ public final class DeferredExpiry {
         : expireAtMs;
   }
 
+  /** Whether the table may have deferred deadlines. */
+  public boolean isPending() {
+    return pending || fieldsPending;
+  }
+
   /** An earlier run may have left deferred deadlines in the table. */
   public void resume() {
     pending = true;

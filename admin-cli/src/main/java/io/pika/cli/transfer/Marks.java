@@ -3,6 +3,7 @@ package io.pika.cli.transfer;
 import io.pika.cli.redis.RedisAddress;
 import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.redis.RedisReply;
+import io.pika.cli.redis.RedisTrouble;
 import io.pika.proxy.rdb.RdbType.Kind;
 import io.pika.proxy.routing.SlotHash;
 import java.io.IOException;
@@ -49,7 +50,7 @@ public final class Marks {
       }
       connection.flush();
       for (int slot = 0; slot < marks.names.length; slot++) {
-        marks.done[slot] = offset(connection.read(), run);
+        marks.done[slot] = offset(checked(connection.read()), run);
       }
       return marks;
     }
@@ -90,14 +91,22 @@ public final class Marks {
       }
       connection.flush();
       for (int i = 0; i < names.length; i++) {
-        connection.read();
+        checked(connection.read());
       }
     }
   }
 
   /** Whether what a mark says reaches so far. */
-  static boolean isDone(RedisReply mark, Step step) {
-    return offset(mark, run(step)) >= step.before();
+  static boolean isDone(RedisReply mark, Step step) throws RedisTrouble {
+    return offset(checked(mark), run(step)) >= step.before();
+  }
+
+  /** A mark that cannot be read must not pass for an absent one, or its commands would run twice. A user without access wrote none. */
+  private static RedisReply checked(RedisReply reply) throws RedisTrouble {
+    if (reply.isError() && !reply.text().startsWith("NOPERM")) {
+      throw new RedisTrouble(reply.text());
+    }
+    return reply;
   }
 
   /** A mark that says that all is done up to a step, and not that one. */

@@ -11,6 +11,7 @@ public final class Meter {
   private final AtomicLong lagBytes = new AtomicLong(-1);
   private final AtomicLong expiryChecks = new AtomicLong();
   private final List<Meter> parts = new CopyOnWriteArrayList<>();
+  private volatile boolean copyFinished;
 
   /** A meter for one shard, whose figures are included in this one's. */
   public Meter addPart() {
@@ -54,5 +55,14 @@ public final class Meter {
 
   public void addExpiryChecks(long keys) {
     expiryChecks.addAndGet(keys);
+  }
+
+  /** Whether only verification is left. There is no checkpoint to resume from then. */
+  public boolean isCopyFinished() {
+    return copyFinished;
+  }
+
+  public void finishCopy() {
+    copyFinished = true;
   }
 }

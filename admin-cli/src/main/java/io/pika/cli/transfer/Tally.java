@@ -31,6 +31,7 @@ public final class Tally {
   private final Omissions skipped = new Omissions();
   private final List<Omissions.Omission> mismatches = new ArrayList<>();
   private final Set<String> earlierLosses = new TreeSet<>();
+  private final Set<Long> otherDatabasesWithData = new TreeSet<>();
   private long keys;
   private long existing;
   private long unmatched;
@@ -67,6 +68,19 @@ public final class Tally {
 
   public synchronized void otherDatabase(long number, long count) {
     otherDatabases.merge(number, count, Long::sum);
+    if (count > 0) {
+      otherDatabasesWithData.add(number);
+    }
+  }
+
+  /** Counts a logged command of a database that is not imported. */
+  public synchronized void otherDatabaseCommand(long number) {
+    skipped.add("logged commands of other databases (see --db)", 1, "database " + number);
+    otherDatabasesWithData.add(number);
+  }
+
+  public synchronized List<Long> otherDatabasesWithData() {
+    return List.copyOf(otherDatabasesWithData);
   }
 
   synchronized void failed(byte[] key, String reason) throws RedisTrouble {

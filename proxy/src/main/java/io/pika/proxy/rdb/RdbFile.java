@@ -74,6 +74,7 @@ public final class RdbFile {
   private @Nullable ModuleListener modules;
   private int version;
   private long database;
+  private boolean checksummed;
   /** Of the key whose value is next. */
   private @Nullable RdbType type;
 
@@ -101,6 +102,11 @@ public final class RdbFile {
   /** Of the next byte; cheaper than {@link #position}. */
   public long offset() {
     return in.offset();
+  }
+
+  /** Whether the file has ended with a correct checksum. Old files and those of {@code rdbchecksum no} have none. */
+  public boolean wasChecksummed() {
+    return checksummed;
   }
 
   /** What follows the file's end. */
@@ -297,5 +303,6 @@ public final class RdbFile {
       throw new RdbDamage(in.offset(), "the computed checksum is " + hex.toHexDigits(computed)
           + ", but the stored checksum is " + hex.toHexDigits(told) + ": the file is damaged");
     }
+    checksummed = told != 0;
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.cli.PikaCommand;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.show.Screen;
+import io.pika.cli.transfer.StateFile;
 import io.pika.testkit.process.JavaProcess;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RedisServer;
@@ -66,7 +67,7 @@ final class ImportTarget {
     }
   }
 
-  private String run(int exitCode, InputStream input, String... arguments) {
+  String run(int exitCode, InputStream input, String... arguments) {
     StringWriter output = new StringWriter();
     Screen screen = new Screen(new PrintWriter(output), new PrintWriter(output), Screen.TerminalTraits.NONE);
     int actual = PikaCommand.execute(
@@ -77,9 +78,15 @@ final class ImportTarget {
     return output.toString();
   }
 
-  JavaProcess follow(RedisServer source) {
+  JavaProcess follow(RedisServer source, String... options) {
+    List<String> command = command(url(source), "--follow");
+    command.addAll(List.of(options));
     return JavaProcess.start("import", directory.resolve(table + ".log"), "io.pika.cli.PikaMain",
-        List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx64m"), command(url(source), "--follow"));
+        List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx64m"), command);
+  }
+
+  StateFile checkpoint() {
+    return new StateFile(directory.resolve(table + ".state"));
   }
 
   void awaitKey(String key, JavaProcess follower) {
@@ -125,7 +132,7 @@ final class ImportTarget {
   private List<String> command(String... arguments) {
     List<String> all = new ArrayList<>(
         List.of("import", "--to", "redis://127.0.0.1:" + cluster.node(1).clientPort(),
-            "--table", table, "--state", directory.resolve(table + ".state").toString()));
+            "--table", table, "--state", checkpoint().path().toString()));
     all.addAll(List.of(arguments));
     return all;
   }

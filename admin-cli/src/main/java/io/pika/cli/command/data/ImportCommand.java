@@ -7,7 +7,6 @@ import io.pika.cli.command.Surroundings;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.Ports;
 import io.pika.cli.redis.RedisAddress;
-import io.pika.cli.show.Cells;
 import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Screen;
 import io.pika.cli.source.FileImport;
@@ -17,6 +16,7 @@ import io.pika.cli.source.ImportResult;
 import io.pika.cli.source.ImportTrouble;
 import io.pika.cli.source.ServerImport;
 import io.pika.cli.transfer.Choice;
+import io.pika.cli.transfer.DeferredExpiry;
 import io.pika.cli.transfer.Existing;
 import io.pika.cli.transfer.Meter;
 import io.pika.cli.transfer.OnRefusal;
@@ -125,45 +125,60 @@ public final class ImportCommand implements Callable<Integer> {
     ImportOptions options = options();
     Tally tally = new Tally(strict ? OnRefusal.STOP : OnRefusal.GO_ON);
     Meter meter = new Meter();
+    DeferredExpiry expiry = new DeferredExpiry();
+    RemainingWork remaining = new RemainingWork(options, tally, meter, expiry);
+    Following following = following();
     long began = System.nanoTime();
-    try (Stop stop = new Stop(meter::expiryChecks);
+    try (Stop stop = new Stop(screen, following, remaining::describe);
         ImportWatch watch = new ImportWatch(screen, tally, meter)) {
-      ImportResult result = run(options, tally, meter, stop);
+      ImportResult result;
+      if (isServer()) {
+        ServerImport.Reading reading = new ServerImport.Reading(following, scan, rate, stop,
+            surroundings.screen()::hint);
+        try (ServerImport server = new ServerImport(options, reading, tally, meter, expiry)) {
+          result = server.run(sourceAddress());
+        }
+      } else {
+        result = new FileImport(options, tally, meter, expiry).run(surroundings.in());
+      }
+      checkDefaultDatabase(result);
       watch.close();
       new ImportReport(options, result, System.nanoTime() - began).show(screen);
-      return stop.exitWith(result.isGood() ? ExitCode.OK : ExitCode.FAILED);
+      return result.isGood() ? ExitCode.OK : ExitCode.FAILED;
     } catch (ImportTrouble trouble) {
       screen.hint("pika: " + trouble.getMessage());
       return ExitCode.REFUSED;
     } catch (IOException trouble) {
-      if (screen.form() == OutputForm.TABLE && tally.keys() > 0 && !dryRun) {
-        screen.hint(
-            "imported " + Cells.count(tally.keys(), "keys") + " so far; run the same command to resume");
+      if (screen.form() == OutputForm.TABLE && remaining.hasWritten()) {
+        screen.hint(remaining.describe());
       }
       throw trouble;
     }
   }
 
-  private ImportResult run(ImportOptions options, Tally tally, Meter meter, Stop stop)
-      throws IOException, ImportTrouble, InterruptedException {
-    if (!isServer()) {
-      if (follow || untilCaughtUp || scan || rate != 0) {
-        throw usage(
-            "--follow, --until-caught-up, --scan and --rate need a server as the source: redis://host:port");
-      }
-      return new FileImport(options, tally, meter).run(surroundings.in());
+  private Following following() {
+    if (!isServer() && (follow || untilCaughtUp || scan || rate != 0)) {
+      throw usage(
+          "--follow, --until-caught-up, --scan and --rate need a server as the source: redis://host:port");
     }
-    Following following = untilCaughtUp
-        ? Following.UNTIL_CAUGHT_UP
-        : follow ? Following.UNTIL_STOPPED : Following.SNAPSHOT;
-    if (scan && following != Following.SNAPSHOT) {
+    if (scan && (follow || untilCaughtUp)) {
       surroundings.screen().hint("--scan reads the source once and does not follow later writes");
-      following = Following.SNAPSHOT;
+      return Following.SNAPSHOT;
     }
-    ServerImport.Reading reading = new ServerImport.Reading(following, scan, rate, stop,
-        surroundings.screen()::hint);
-    try (ServerImport server = new ServerImport(options, reading, tally, meter)) {
-      return server.run(sourceAddress());
+    return untilCaughtUp ? Following.UNTIL_CAUGHT_UP : follow ? Following.UNTIL_STOPPED : Following.SNAPSHOT;
+  }
+
+  /** Copying nothing is a failure if the data is in another database, and the user did not choose this one. */
+  private void checkDefaultDatabase(ImportResult result) throws IOException {
+    Tally tally = result.tally();
+    boolean chosen = database != null || (isServer() && sourceAddress().database() != null);
+    long found = tally.keys() + tally.commands() + tally.existingKeys() + tally.expiredKeys()
+        + tally.unmatchedKeys() + tally.failedKeys();
+    if (!chosen && found == 0 && result.from().isEmpty()) {
+      for (long other : tally.otherDatabasesWithData()) {
+        tally.leftOut("databases with data, while database 0 has none (choose with --db)", 1,
+            Long.toString(other));
+      }
     }
   }
 

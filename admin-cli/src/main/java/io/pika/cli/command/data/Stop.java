@@ -1,47 +1,43 @@
 package io.pika.cli.command.data;
 
-import java.util.OptionalInt;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import io.pika.cli.command.ExitCode;
+import io.pika.cli.show.Screen;
+import io.pika.cli.source.Following;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
-/** Turns Ctrl-C into a question that is asked at the right moment, and waits until it was answered. */
+/**
+ * Handles Ctrl-C during an import. The first one asks an import that follows its source to finish. That has no time limit, because
+ * each of its requests has one. Any other Ctrl-C aborts at once, which the checkpoints make safe.
+ */
 final class Stop implements BooleanSupplier, AutoCloseable {
-  private static final long PATIENCE_SECONDS = 15;
+  /** Wrappers such as timeout(1) deliver one signal twice: to the process, and to its group. */
+  private static final Duration ECHO = Duration.ofMillis(250);
 
-  private final CountDownLatch ended = new CountDownLatch(1);
-  private final Thread hook = new Thread(this::stop, "stop");
+  private final Screen screen;
+  private final Following following;
+  private final Supplier<String> remainingWork;
+  private final SignalHandlers signals;
   private volatile boolean asked;
-  private volatile OptionalInt exitCode = OptionalInt.empty();
-  private final LongSupplier progress;
+  private long askedAtNanos;
 
-  /** @param progress the wait is extended for as long as this number changes */
-  Stop(LongSupplier progress) {
-    this.progress = progress;
-    Runtime.getRuntime().addShutdownHook(hook);
+  Stop(Screen screen, Following following, Supplier<String> remainingWork) {
+    this.screen = screen;
+    this.following = following;
+    this.remainingWork = remainingWork;
+    this.signals = new SignalHandlers(this::signalled);
   }
 
-  private void stop() {
-    asked = true;
-    try {
-      long before;
-      do {
-        before = progress.getAsLong();
-      } while (!ended.await(PATIENCE_SECONDS, TimeUnit.SECONDS) && progress.getAsLong() != before);
-      // Otherwise the JVM exits with the signal's code, which does not tell success from failure.
-      exitCode.ifPresent(Runtime.getRuntime()::halt);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
+  private synchronized void signalled() {
+    if (following != Following.SNAPSHOT && !asked) {
+      askedAtNanos = System.nanoTime();
+      asked = true;
+      screen.hint("stopping: catching up, setting expiry times and verifying; press Ctrl-C again to abort");
+    } else if (!asked || System.nanoTime() - askedAtNanos > ECHO.toNanos()) {
+      screen.hint("pika: aborted; " + remainingWork.get());
+      Runtime.getRuntime().halt(ExitCode.INTERRUPTED);
     }
-  }
-
-  /** Makes this the process's exit code, also after a signal. */
-  int exitWith(int code) {
-    if (asked) {
-      exitCode = OptionalInt.of(code);
-    }
-    return code;
   }
 
   @Override
@@ -49,6 +45,6 @@ final class Stop implements BooleanSupplier, AutoCloseable {
 
   @Override
   public void close() {
-    ended.countDown();
+    signals.close();
   }
 }
