@@ -16,6 +16,7 @@ import io.pika.node.storage.history.Branches;
 import io.pika.node.storage.history.Catalog;
 import io.pika.node.storage.history.Descriptors;
 import io.pika.node.storage.history.GarbageCollector;
+import io.pika.node.storage.history.ManifestContents;
 import io.pika.node.storage.history.Manifests;
 import io.pika.node.storage.history.Timeline;
 import io.pika.node.storage.table.FoldPolicy;
@@ -80,6 +81,23 @@ class TableHistoryTest {
     for (int cutMs = 9; cutMs <= 18; cutMs++) {
       assertBranches(cutMs);
     }
+  }
+
+  @Test
+  void branchOfABranchFailsIfAnyObjectIsMissing() throws Exception {
+    ManualServer parent = writeAt(10, 20);
+    ModelTable child = model.branch(2, 20);
+    ManualServer server = server(child);
+    server.branchFrom(parent, 20);
+    for (child.clockMs = 30; child.clockMs < 33; child.clockMs++) {
+      child.put("key", 1);
+      server.uploader.upload();
+    }
+    String lost = ManifestContents.objects(server.blocks, server.table.fetchManifest()).last();
+    store.objects.remove(lost);
+
+    assertThatThrownBy(() -> server(child.branch(3, 40)).branchFrom(server, 40))
+        .hasMessageContaining(lost + " is missing");
   }
 
   @Test

@@ -27,8 +27,17 @@ public final class ManifestContents {
 
   /** Checks that objects exist: all of a small table, and the oldest of a large one, which a lifecycle rule would remove first. */
   public static void spotCheck(BlockStore blocks, Manifest manifest) throws StorageException {
+    check(blocks, manifest, MAX_CHECKED_PAGES);
+  }
+
+  /** Checks that every object exists, with one listing for each prefix and each thousand objects under it. */
+  public static void checkAll(BlockStore blocks, Manifest manifest) throws StorageException {
+    check(blocks, manifest, Integer.MAX_VALUE);
+  }
+
+  private static void check(BlockStore blocks, Manifest manifest, int maxPages) throws StorageException {
     NavigableSet<String> unseen = objects(blocks, manifest);
-    for (int page = 0; page < MAX_CHECKED_PAGES && !unseen.isEmpty(); page++) {
+    for (int page = 0; page < maxPages && !unseen.isEmpty(); page++) {
       String first = unseen.first();
       String justBefore = first.substring(0, first.length() - 1);
       blocks.listKeys(ObjectName.prefixOf(first) + ObjectName.DATA, justBefore, Listing.PAGE_KEYS)

@@ -42,7 +42,7 @@ public final class TableSeeder {
     try {
       Manifest content = target.withIdentity(cut(covering, origin.cutMs())).setOriginTimeMs(origin.timeMs())
           .build();
-      ManifestContents.spotCheck(target.blocks, content);
+      ManifestContents.checkAll(target.blocks, content);
       for (String keyring : content.getKeyringsList()) {
         target.blocks.keys().adopt(target.table.id(), keyring);
       }
