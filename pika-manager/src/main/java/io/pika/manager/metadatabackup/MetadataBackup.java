@@ -33,10 +33,12 @@ public final class MetadataBackup implements Workers.Work<String>, Keyrings.Back
     this.uploader = new BackupUploader(store, PendingChanges.DELAY);
   }
 
-  /** The item is the master key's fingerprint, so a rotation starts a new series. */
+  /** A new master key starts a new series, and so does a new object store, which lacks the snapshot that the changes extend. */
   @Override
   public Set<String> due(Term term) {
-    return Keyrings.Backup.isWritten(term.state().config()) ? Set.of(term.keyrings().masterKey()) : Set.of();
+    return Keyrings.Backup.isWritten(term.state().config())
+        ? Set.of(term.keyrings().masterKey() + " " + term.state().config().objectStoreId())
+        : Set.of();
   }
 
   @Override

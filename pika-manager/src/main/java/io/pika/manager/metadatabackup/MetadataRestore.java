@@ -6,6 +6,7 @@ import io.pika.core.meta.Write;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeRole;
 import io.pika.manager.control.encryption.Keyrings;
+import io.pika.manager.jobs.objects.ManagerObjects;
 import io.pika.manager.jobs.objects.StorageObjects;
 import io.pika.manager.jobs.task.NodeChannels;
 import io.pika.manager.metadata.export.TransferRefused;
@@ -106,7 +107,7 @@ public final class MetadataRestore {
       Channel server = channels.to(nodes.offers().getFirst().clusterId(),
           servers.get(attempt % servers.size()));
       try {
-        return BackupSeries.readNewest(new StorageObjects(() -> server), options.masters());
+        return readNewest(new StorageObjects(() -> server));
       } catch (IOException e) {
         if (!StorageObjects.isUnavailable(e) || System.nanoTime() - deadline > 0) {
           lose("cannot read the metadata backup: " + e.getMessage(),
@@ -116,6 +117,16 @@ public final class MetadataRestore {
         Thread.sleep(RETRY);
       }
     }
+  }
+
+  /** For a cluster that writes a backup, so that a store without one is the wrong store or has lost it. */
+  Optional<BackupSeries.Contents> readNewest(ManagerObjects objects) throws IOException, TransferRefused {
+    Optional<BackupSeries.Contents> backup = BackupSeries.readNewest(objects, options.masters());
+    if (backup.isEmpty()) {
+      lose("the object store has no metadata backup",
+          "check the storage servers' object-store, or give an export with --from");
+    }
+    return backup;
   }
 
   private void lose(String problem, String remedy) throws TransferRefused {

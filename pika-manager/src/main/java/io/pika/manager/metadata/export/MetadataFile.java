@@ -5,6 +5,7 @@ import io.pika.core.meta.Write;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -60,7 +62,15 @@ public final class MetadataFile {
       out.write(JSON.writeValueAsString(JSON.createObjectNode().put("entries", entries.size()).put("sha256",
           HexFormat.of().formatHex(digest.digest()))) + "\n");
     }
+    sync(part);
     Files.move(part, file);
+    sync(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+  }
+
+  private static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
   }
 
   private static void line(BufferedWriter out, MessageDigest digest, ObjectNode json) throws IOException {
