@@ -578,6 +578,7 @@ paths:
                 at: {type: string, default: now, description: "ISO 8601 (UTC without an offset), a Unix time, or an age such as 10m"}
                 from: {type: string, description: "Another serverless table of the tenant. Default: the table itself"}
                 keepAs: {$ref: "#/components/schemas/KeepAs"}
+                discard: {$ref: "#/components/schemas/Discard"}
                 ttl: {$ref: "#/components/schemas/BranchTtl"}
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/reset:
@@ -597,6 +598,7 @@ paths:
               properties:
                 at: {type: string, default: now, description: "ISO 8601 (UTC without an offset), a Unix time, or an age such as 10m"}
                 keepAs: {$ref: "#/components/schemas/KeepAs"}
+                discard: {$ref: "#/components/schemas/Discard"}
                 ttl: {$ref: "#/components/schemas/BranchTtl"}
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/ttl:
@@ -961,8 +963,9 @@ paths:
               additionalProperties: false
               properties:
                 name: {type: string}
-                replace: {type: string, description: "The serverless table to restore in place; only at, keepAs and ttl go with it"}
+                replace: {type: string, description: "The serverless table to restore in place; only at, keepAs, ttl and discard go with it"}
                 keepAs: {$ref: "#/components/schemas/KeepAs"}
+                discard: {$ref: "#/components/schemas/Discard"}
                 ttl: {$ref: "#/components/schemas/BranchTtl"}
                 at: {type: string, description: "ISO 8601, an age such as 10m, or now"}
                 serverless: {type: boolean}
@@ -1226,6 +1229,7 @@ components:
     Databases: {type: string, enum: [shared, separate], description: "Whether databases 0 to 15 share channels, scripts, functions, users and CONFIG values. Default from feature level 3: shared."}
     Eviction: {type: string, enum: [noeviction, allkeys-lru, allkeys-lfu, allkeys-random, volatile-lru, volatile-lfu, volatile-random, volatile-ttl]}
     BranchTtl: {type: string, description: "The time from now until the branch is dropped, such as 12h or 7d, or never"}
+    Discard: {type: boolean, default: false, description: "Drops the replaced state when the restore is done. It excludes keepAs and ttl."}
     KeepAs: {type: string, description: "The name of the branch that keeps the replaced state. Default: TABLE-before-TIME"}
     Promotion: {type: string, enum: [none, load, crash], description: Why a dedicated node is wanted in spite of the class}
     AllowList: {type: array, maxItems: 64, items: {type: string, example: 192.0.2.0/24}, description: The networks that Redis clients may connect from; empty allows all}
@@ -1645,7 +1649,7 @@ components:
         controls: {type: array, items: {type: string, enum: [pause, resume, cancel]}, description: Available actions}
         slots: {type: object, properties: {done: {type: integer}, total: {type: integer}}}
         work: {type: object, description: Progress of a backup or restore, properties: {done: {type: integer}, total: {type: integer}, unit: {type: string}}}
-        result: {type: object, description: "For a branch or recovery, `at` is the time that the table reaches", additionalProperties: {type: string}}
+        result: {type: object, description: "For a branch or recovery, `at` is the time that the table reaches. A restore in place has `discarded`, or `dropped` with the name of an older replaced state that it dropped. For a change of a table, `unconfirmed` counts the unreachable nodes that may not know it.", additionalProperties: {type: string}}
         etaSeconds: {type: integer, description: Estimated time remaining}
         priority: {type: string, enum: [clients, speed], description: Set while a job with background work runs}
         heldBack:

@@ -38,6 +38,8 @@ export interface NewBranch {
 export interface Kept {
   keepAs?: string;
   ttl?: string;
+  /** Drops the replaced state. It excludes the other fields. */
+  discard?: boolean;
 }
 
 export interface InPlaceRestore extends Kept {

@@ -176,7 +176,7 @@ export interface Job {
   work?: { done: number; total: number; unit: string };
   etaSeconds?: number;
   /** `replaces`: the local name of the table that is restored in place. `table` then names its replaced state. */
-  result?: { replaces?: string };
+  result?: { replaces?: string; discarded?: string; dropped?: string; unconfirmed?: string };
 }
 
 export interface Move {

@@ -63,9 +63,11 @@ export function JobPage({ id }: { id: number }) {
       {isUnderWay(job) && <Progress job={job} />}
       {job.error && <p class="notice error" role="alert">{withLocalTimes(job.error)}</p>}
       {job.waiting && <p class="notice">{withLocalTimes(job.waiting)}</p>}
+      {job.result?.dropped && <p class="notice">{t('inPlace.dropped', { state: job.result.dropped })}</p>}
+      {job.result?.unconfirmed && <p class="notice">{t('job.unconfirmed', { nodes: job.result.unconfirmed })}</p>}
       <dl class="facts">
         <div><dt>{t('job.about.what')}</dt><dd>{subject}</dd></div>
-        {restored && job.table && job.status === 'done' && <div><dt>{t('inPlace.keptAs')}</dt><dd><Link to={to.table(job.table)}>{job.table}</Link></dd></div>}
+        {restored && job.table && job.status === 'done' && !job.result?.discarded && <div><dt>{t('inPlace.keptAs')}</dt><dd><Link to={to.table(job.table)}>{job.table}</Link></dd></div>}
         <div><dt>{t('by')}</dt><dd>{job.by || '–'}</dd></div>
         <div><dt>{t('started')}</dt><dd>{say.clock(job.createdAt)}</dd></div>
         <div><dt>{t('took')}</dt><dd>{job.finishedAt ? took(job.createdAt, job.finishedAt) : '–'}</dd></div>

@@ -6,7 +6,6 @@ import type { Table } from '../api/types';
 import { say, t } from '../words/words';
 import { FormDialog } from './form-dialog';
 import { Text } from './parts';
-import { TtlField } from './restore';
 
 export function KeptFields({ value, onChange }: { value: Kept; onChange: (value: Kept) => void }) {
   return (
@@ -15,7 +14,8 @@ export function KeptFields({ value, onChange }: { value: Kept; onChange: (value:
       <div class="field-row">
         <Text label={t('inPlace.keepAs')} value={value.keepAs ?? ''} onInput={(text) => onChange({ ...value, keepAs: text || undefined })} maxLength={127}
           hint={t('inPlace.keepAsHint')} />
-        <TtlField label={t('inPlace.ttl')} value={value.ttl ?? ''} onInput={(text) => onChange({ ...value, ttl: text || undefined })} />
+        <Text label={t('inPlace.ttl')} value={value.ttl ?? ''} onInput={(text) => onChange({ ...value, ttl: text || undefined })} maxLength={20}
+          hint={t('inPlace.ttlHint')} />
       </div>
     </>
   );
@@ -34,10 +34,12 @@ export function UndoDialog({ table, state, onClose }: { table: string; state: Ta
 
 export function ResetDialog({ branch, onClose }: { branch: string; onClose: () => void }) {
   const [kept, setKept] = useState<Kept>({});
+  const [discard, setDiscard] = useState(false);
   return (
-    <FormDialog title={t('inPlace.reset')} action={t('inPlace.reset')} submit={() => api.reset(branch, kept)} onClose={onClose}>
+    <FormDialog title={t('inPlace.reset')} action={t('inPlace.reset')} submit={() => api.reset(branch, discard ? { discard } : kept)} onClose={onClose}>
       <p class="prose">{t('inPlace.resetText', { table: branch })}</p>
-      <KeptFields value={kept} onChange={setKept} />
+      <label class="check"><input type="checkbox" checked={discard} onChange={(event) => setDiscard(event.currentTarget.checked)} />{t('inPlace.discard')}</label>
+      {!discard && <KeptFields value={kept} onChange={setKept} />}
     </FormDialog>
   );
 }

@@ -12,8 +12,10 @@ import io.pika.manager.plan.serverless.StoragePlanner;
 import io.pika.manager.plan.serverless.WalPlanner;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStatus;
+import io.pika.manager.state.job.JobStep;
 import io.pika.manager.state.job.Move;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.request.Step;
@@ -216,10 +218,18 @@ public final class Planner {
   private void announce(JobRecord job) {
     List<Integer> late = nodes.stream().filter(node -> hasYetToLearn(node, job)).map(NodeRecord::id).toList();
     if (late.isEmpty()) {
-      steps.add(new Step.FinishJob(job.id()));
+      steps.add(new Step.FinishJob(job.id(), unconfirmed(job)));
     } else {
       waitFor(job, late, "to apply the change");
     }
+  }
+
+  /** A node that is only cut off from the manager still serves its clients with a table's old settings. */
+  private int unconfirmed(JobRecord job) {
+    return job.kind().steps().getFirst() != JobStep.CHANGE
+        ? 0
+        : (int) nodes.stream().filter(node -> !node.has(NodeRole.COMPUTE) && node.info().acceptsClients()
+            && !hasApplied(node.id(), job.version())).count();
   }
 
   /** Compute nodes come and go, so no job waits for them. */
@@ -464,7 +474,7 @@ public final class Planner {
       return;
     }
     if (!drains || isEmpty) {
-      steps.add(new Step.EndMoves(job.id(), drains ? "" : leftOver));
+      steps.add(new Step.EndMoves(job.id(), drains ? lostSuccessor(job) : leftOver));
       return;
     }
     if (job.status() == JobStatus.PAUSED) {
@@ -477,6 +487,13 @@ public final class Planner {
     } else {
       steps.add(new Step.MoreMoves(job.id(), moves));
     }
+  }
+
+  /** The slots that a lost successor could not take have gone to other nodes. Empty if the job has no such successor. */
+  private String lostSuccessor(JobRecord job) {
+    return job.kind() == JobKind.REPLACE_NODE && isLost(job.successor())
+        ? "node " + job.successor() + " is lost, so node " + job.subject() + " is drained but not replaced"
+        : "";
   }
 
   /** Whether a node that is being drained still works as a compute node, or a WAL or storage server. */

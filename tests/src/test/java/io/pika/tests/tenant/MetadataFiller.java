@@ -99,7 +99,7 @@ final class MetadataFiller {
     int table = table("restless/t").id();
     Origin origin = new Origin("restless/ci", "", "");
     for (int i = 0; i < 1000; i++) {
-      accept(new Step.FinishJob(accept(new JobRequest.SetPassword(table, "hash" + i, origin))));
+      accept(new Step.FinishJob(accept(new JobRequest.SetPassword(table, "hash" + i, origin)), 0));
     }
     for (int i = 0; draft.access().auditBytes() < state.budget().auditBytes() * 0.99; i++) {
       String prefix = "2001:db8:aaaa:bbbb:cccc:dddd:" + (1000 + i % 2) + ":";

@@ -131,8 +131,11 @@ class RestoreInPlaceIT {
     assertThat(call(branch, "GET k").text()).isEqualTo("two");
     eventually(() -> assertThat(cluster.api().get(TestCluster.path(kept)).status()).isEqualTo(404));
     call(parent, "SET k three");
-    post("tests/ci", "/reset", Map.of());
+    String discarded = post("tests/ci", "/reset", Map.of("discard", true));
     assertThat(call(branch, "GET k").text()).isEqualTo("three");
+    eventually(() -> assertThat(cluster.api().get(TestCluster.path(discarded)).status()).isEqualTo(404));
+    assertThat(call(branch, "GET k").text()).isEqualTo("three");
+    String expiring = post("tests/ci", "/reset", Map.of());
     assertThat(cluster.processes().table("tests/ci").get("lineage").has("expiresAt")).isTrue();
 
     assertThat(cluster.api().post("/tables/tests%2Fdb0/reset", Map.of()).body().toString())
@@ -141,6 +144,7 @@ class RestoreInPlaceIT {
         .contains("not_a_branch");
     cluster.api().put("/tables/tests%2Fci/ttl", Map.of("ttl", "1s")).good();
     eventually(() -> assertThat(cluster.api().get("/tables/tests%2Fci").status()).isEqualTo(404));
+    eventually(() -> assertThat(cluster.api().get(TestCluster.path(expiring)).status()).isEqualTo(404));
   }
 
   /** Each restore brings a higher generation. In the last round one gateway is frozen, so the old writer has to be fenced. */

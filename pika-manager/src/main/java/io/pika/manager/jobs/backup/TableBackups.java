@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A table's backup policy and status, which are stored as attachments. Each call reads the current state. */
@@ -71,16 +72,21 @@ public record TableBackups(Term term, int table) {
     return status().getScheduledMs() == 0 ? 0 : Math.max(0, nowMs - nextScheduledMs().orElse(nowMs));
   }
 
-  /** The error of the newest backup job, or else of the archive; empty if there is none. */
+  /** The error of the newest backup job, or else of the archive; empty if there is none. A failure lasts until a later job ends. */
   public String error() {
-    String ofJob = newestJob().map(job -> job.isRunning() ? job.task().waiting() : job.error()).orElse("");
+    String ofJob = jobs().filter(job -> !job.isRunning() || !job.task().waiting().isEmpty())
+        .max(Comparator.comparingLong(JobRecord::id))
+        .map(job -> job.isRunning() ? job.task().waiting() : job.error()).orElse("");
     return ofJob.isEmpty() && policy().getArchive() ? status().getArchiveError() : ofJob;
   }
 
   Optional<JobRecord> newestJob() {
+    return jobs().max(Comparator.comparingLong(JobRecord::id));
+  }
+
+  private Stream<JobRecord> jobs() {
     return term.state().jobs().stream()
-        .filter(job -> job.kind() == JobKind.CREATE_BACKUP && job.subject() == table)
-        .max(Comparator.comparingLong(JobRecord::id));
+        .filter(job -> job.kind() == JobKind.CREATE_BACKUP && job.subject() == table);
   }
 
   public Request policyRequest(BackupPolicy policy) {

@@ -33,6 +33,15 @@ public final class Ancestry {
     return next == null ? table : successor(state, next);
   }
 
+  /** The table that continues what this one was at a time: itself, unless a restore in place has replaced it since. */
+  public static TableRecord since(StateView state, TableRecord table, long atMs) {
+    Lineage lineage = table.details().lineage();
+    TableRecord next = lineage != null && lineage.replaced() && atMs <= lineage.atMs()
+        ? live(state, lineage.sourceId())
+        : null;
+    return next == null ? table : since(state, next, atMs);
+  }
+
   /** The table that had this one's name at a time, as far as the replaced states still exist. */
   public static TableRecord asOf(StateView state, TableRecord table, long atMs) {
     return state.tablesOf(table.tenant()).stream().filter(other -> {

@@ -9,6 +9,7 @@ import io.pika.manager.state.request.Expected;
 import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.Exchanges;
+import io.pika.manager.state.rules.ReplacedStates;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
 import java.util.List;
@@ -61,6 +62,7 @@ public final class BranchExpiry implements Workers.Work<Boolean> {
 
   private static boolean isInUse(Term term, TableRecord table) {
     return Exchanges.restoreRefusal(term.state(), table.id()) != null
+        || ReplacedStates.isBeingReplaced(term.state(), table)
         || BranchTasks.jobReading(term.state(), table.asServerless().storage().prefix()).isPresent();
   }
 }

@@ -14,6 +14,7 @@ import io.pika.manager.jobs.backup.BackupJobs;
 import io.pika.manager.jobs.backup.BackupNodes;
 import io.pika.manager.jobs.backup.BackupQuota;
 import io.pika.manager.jobs.backup.TableBackups;
+import io.pika.manager.jobs.branch.Ancestry;
 import io.pika.manager.jobs.task.Descriptors;
 import io.pika.manager.jobs.task.NodeChannels;
 import io.pika.manager.jobs.task.TaskFailure;
@@ -150,7 +151,7 @@ public final class BackupsApi {
         : all;
   }
 
-  /** Backups of a renamed table appear under its current name. */
+  /** Backups of a renamed table appear under its current name. They stay with the name through a restore in place. */
   private static BackupCatalog.Listing listing(Call call) throws InterruptedException {
     BackupCatalog.Listing stored = visible(call);
     return new BackupCatalog.Listing(stored.backups().stream()
@@ -163,7 +164,8 @@ public final class BackupsApi {
     return Optional.ofNullable(call.term().state().table(backup.getTable()))
         .filter(table -> table.state() == TableState.READY
             && TenantNames.tenantOf(table.name()).equals(TenantNames.tenantOf(backup.getTableName()))
-            && backup.getClusterId().equals(call.term().state().cluster().clusterId()));
+            && backup.getClusterId().equals(call.term().state().cluster().clusterId()))
+        .map(table -> Ancestry.since(call.term().state(), table, backup.getStartedMs()));
   }
 
   /** Newest first, and not empty. */

@@ -28,7 +28,7 @@ record RestoreOptions(String name, @Nullable String at, @Nullable String passwor
         && Stream.of("name", "password", "serverless", "replicas", "acks", "log").anyMatch(body::has)) {
       throw ApiError.badRequest("invalid_field",
           "a table that is restored in place keeps its name and settings",
-          "give only replace, at, keepAs and ttl");
+          "give only replace, at, keepAs, ttl and discard");
     }
     RestoreOptions options = new RestoreOptions(replace == null ? body.text("name") : "",
         body.optionalText("at"),
@@ -37,7 +37,7 @@ record RestoreOptions(String name, @Nullable String at, @Nullable String passwor
         body.has("replicas") ? body.integer("replicas", 1) : null,
         body.has("acks") ? TablesApi.acks(body.text("acks")) : null,
         body.has("log") ? RaftApi.log(body.text("log")) : null, replace,
-        replace == null ? new InPlace(null, null) : InPlace.parse(body));
+        replace == null ? InPlace.DEFAULT : InPlace.parse(body));
     body.end();
     return options;
   }

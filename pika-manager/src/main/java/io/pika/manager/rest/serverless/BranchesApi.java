@@ -22,6 +22,7 @@ import io.pika.manager.state.access.Role;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.IdentityRequest;
 import io.pika.manager.state.request.JobRequest;
+import io.pika.manager.state.rules.ReplacedStates;
 import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import java.util.Map;
@@ -140,8 +141,14 @@ public final class BranchesApi {
     JsonFields body = call.body();
     long expiresAtMs = InPlace.expiresAtMs(body.text("ttl"), nowMs.getAsLong());
     body.end();
-    int id = Lookup.table(call).id();
-    StateChanges.decideIfUnchanged(call, new IdentityRequest.ExpireBranch(id, expiresAtMs), id);
+    TableRecord branch = Lookup.table(call);
+    List<TableRecord> states = ReplacedStates.expiringWith(call.term().state(), branch);
+    StateChanges.decideIfUnchanged(call, new IdentityRequest.ExpireBranch(branch.id(), expiresAtMs),
+        branch.id());
+    // One by one, because they may be too many for a transaction.
+    for (TableRecord state : states) {
+      StateChanges.decide(call, new IdentityRequest.ExpireBranch(state.id(), expiresAtMs));
+    }
     call.answer(200, CallerViews.of(call).wholeTable(Lookup.table(call)));
   }
 

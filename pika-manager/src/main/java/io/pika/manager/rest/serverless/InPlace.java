@@ -10,6 +10,8 @@ import io.pika.manager.state.job.TaskState;
 import io.pika.manager.state.request.JobRequest;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.rules.Exchanges;
+import io.pika.manager.state.rules.ReplacedStates;
+import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,16 +26,26 @@ import org.jspecify.annotations.Nullable;
  * exchange their identities.
  *
  * @param keepAs null: a name is made from the time
- * @param ttl of the replaced state; null keeps it until it is dropped
+ * @param ttl of the replaced state; null: it expires with the table, if that is a branch with a TTL
+ * @param discard the replaced state is dropped when the restore is done
  */
-public record InPlace(@Nullable String keepAs, @Nullable String ttl) {
+public record InPlace(@Nullable String keepAs, @Nullable String ttl, boolean discard) {
+  public static final InPlace DEFAULT = new InPlace(null, null, false);
+
   private static final DateTimeFormatter SUFFIX = DateTimeFormatter.ofPattern("'-before-'yyyyMMdd-HHmmss")
       .withZone(ZoneOffset.UTC);
   private static final int MAX_STEM_CHARS = 36;
   private static final Duration MAX_TTL = Duration.ofDays(3650);
 
   public static InPlace parse(JsonFields body) {
-    return new InPlace(body.optionalText("keepAs"), body.optionalText("ttl"));
+    InPlace options = new InPlace(body.optionalText("keepAs"), body.optionalText("ttl"),
+        body.flag("discard", false));
+    if (options.discard && (options.keepAs != null || options.ttl != null)) {
+      throw ApiError.badRequest("invalid_field",
+          "discard keeps no replaced state, so it takes no name or TTL",
+          "");
+    }
+    return options;
   }
 
   /** When a branch with this TTL is dropped; 0 for none or {@code never}. */
@@ -79,7 +91,17 @@ public record InPlace(@Nullable String keepAs, @Nullable String ttl) {
       throws InterruptedException {
     Map<String, String> values = Map.of(Exchanges.REPLACES, Integer.toString(target.id()),
         TaskState.RESULT + "replaces", TenantNames.localOf(target.name()));
-    StateChanges.carryOut(call, restore.with(values, expiresAtMs(ttl, nowMs)).withLimits(target.limits()),
+    StateChanges.carryOut(call, restore.with(values, keptUntilMs(target, nowMs)).withLimits(target.limits()),
         target.id());
+  }
+
+  private long keptUntilMs(TableRecord target, long nowMs) {
+    if (discard) {
+      return ReplacedStates.DISCARDED;
+    }
+    Lineage lineage = target.details().lineage();
+    return ttl == null && lineage != null && lineage.kind() == Lineage.Kind.BRANCH
+        ? lineage.expiresAtMs()
+        : expiresAtMs(ttl, nowMs);
   }
 }

@@ -162,7 +162,8 @@ public final class Views {
         table || node ? null : job.name(), job.origin().by(), time(job.createdAtMs()),
         job.isRunning() ? null : time(job.finishedAtMs()), job.error(), waiting == null ? "" : waiting,
         kind.steps().stream().map(step -> step(job, step)).toList(), finished + "/" + kind.steps().size(),
-        task || kind.canBeHeld() ? controls(job) : null, task ? result(job) : null, work, slots,
+        task || kind.canBeHeld() ? controls(job) : null, task || !result(job).isEmpty() ? result(job) : null,
+        work, slots,
         etaSeconds(job, task ? work : slots), yields ? word(job.priority()) : null,
         yields ? JobAdmission.heldBack(term, job).stream().map(Views::heldBack).toList() : null);
   }

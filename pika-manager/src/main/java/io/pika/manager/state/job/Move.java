@@ -42,6 +42,14 @@ public record Move(int table, int from, int to, int source, int target, Part par
     return range.replicas().contains(node) && !range.learners().contains(node);
   }
 
+  /** Whether the target has all that was to go to it. */
+  public boolean hasArrived(TableRecord placed) {
+    return pieces(placed).stream().allMatch(piece -> switch (part) {
+      case REPLICA -> piece.replicas().contains(target);
+      case LEADERSHIP -> piece.leader() == target;
+    });
+  }
+
   /** Whether some of it is still to be given away. */
   public boolean isLeft(TableRecord placed) {
     return pieces(placed).stream().anyMatch(piece -> !isDone(placed, piece));

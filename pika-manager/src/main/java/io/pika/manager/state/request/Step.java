@@ -39,7 +39,12 @@ public sealed interface Step extends Request {
 
   record RemoveTable(long job) implements Step {}
 
-  record FinishJob(long job) implements Step {}
+  /**
+   * Every node that is alive knows of the job's change.
+   *
+   * @param unconfirmed how many other nodes may still serve clients without knowing it
+   */
+  record FinishJob(long job, int unconfirmed) implements Step {}
 
   /**
    * Gives tables new ranges.

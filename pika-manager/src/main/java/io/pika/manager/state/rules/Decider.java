@@ -337,6 +337,7 @@ public final class Decider {
       changes.addAll(table.computeNode() == SlotRange.NO_LEADER
           ? List.of(new Change.TablePut(dropping))
           : Activations.abort(state, dropping, ""));
+      changes.addAll(ReplacedStates.unlink(state, table));
       changes.add(new Change.JobPut(job));
     } else {
       changes.add(new Change.TableGone(table.id()));

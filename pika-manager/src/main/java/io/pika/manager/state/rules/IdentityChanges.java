@@ -49,6 +49,10 @@ final class IdentityChanges {
   }
 
   private static Decision expire(StateView state, TableRecord table, long atMs) {
+    if (ReplacedStates.isDiscarded(table)) {
+      return new Decision.Rejected(
+          Refusal.notFound("table_not_found", "table " + table.name() + " was discarded by a restore", ""));
+    }
     Lineage lineage = table.details().lineage();
     return lineage == null || lineage.kind() != Lineage.Kind.BRANCH
         ? new Decision.Rejected(Refusal.conflict("not_a_branch", "table " + table.name() + " is not a branch",

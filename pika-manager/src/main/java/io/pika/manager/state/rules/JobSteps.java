@@ -9,11 +9,13 @@ import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.job.JobStep;
+import io.pika.manager.state.job.TaskState;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Step;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -38,9 +40,8 @@ final class JobSteps {
       case Step.RemoveTable remove -> removeTable(state, job, nowMs);
       case Step.ForgetNode forget -> finished(state, job, new Change.NodeGone(job.subject()),
           job.step() == JobStep.REPLACE && state.slotsLed(job.subject()) == 0, nowMs);
-      case Step.FinishJob finish -> job.step() != JobStep.ANNOUNCE
-          ? NOTHING
-          : new Decision.Accepted(over(state, job.done(nowMs)), job.id());
+      case Step.FinishJob finish ->
+        job.step() == JobStep.ANNOUNCE ? finish(state, job, finish, nowMs) : NOTHING;
       case Step.ReplaceRanges replace -> replace(state, job, replace);
       case Step.Reshape reshape -> Reshaping.reshape(state, job, reshape);
       case Step.SettleReplicas settle -> Reshaping.settle(state, job, settle);
@@ -58,6 +59,17 @@ final class JobSteps {
       case Step.EndDoubling end -> endDoubling(state, job, nowMs);
       case Step.EndMoves end -> endMoves(state, job, end, nowMs);
     };
+  }
+
+  private static Decision finish(StateView state, JobRecord job, Step.FinishJob finish, long nowMs) {
+    JobRecord ended = finish.unconfirmed() == 0
+        ? job
+        : job.with(
+            job.task()
+                .with(Map.of(TaskState.RESULT + "unconfirmed", Integer.toString(finish.unconfirmed()))));
+    List<Change> changes = new ArrayList<>(ReplacedStates.dropPlanned(state, job, nowMs));
+    changes.addAll(over(state, ended.done(nowMs)));
+    return new Decision.Accepted(changes, job.id());
   }
 
   /** The first placement, or another one because a leader died before it knew of the table. */
@@ -134,7 +146,9 @@ final class JobSteps {
 
   /** A node that another one has taken the place of is forgotten with it. */
   private static Decision endMoves(StateView state, JobRecord job, Step.EndMoves end, long nowMs) {
-    JobRecord ended = Moving.ended(job, end.leftOver(), nowMs);
+    JobRecord ended = Moving.ended(job,
+        end.leftOver().isEmpty() ? Moving.shortfall(state, job) : end.leftOver(),
+        nowMs);
     boolean isReplaced = job.kind() == JobKind.REPLACE_NODE && ended.status() == JobStatus.DONE;
     if (!job.step().moves() || isReplaced && !isEmpty(state, job.subject())) {
       return NOTHING;

@@ -189,6 +189,32 @@ final class Moving {
         : new Decision.Accepted(List.of(new Change.JobPut(job.withMoves(more.moves()))), job.id());
   }
 
+  /**
+   * Why a move or a rebalance with nothing left to do has not done what was asked; empty if it has. A source also loses its slots by a
+   * failover, a removal or a drop.
+   */
+  static String shortfall(StateView state, JobRecord job) {
+    if (job.status() == JobStatus.CANCELLING
+        || (job.kind() != JobKind.MOVE_SLOTS && job.kind() != JobKind.REBALANCE)) {
+      return "";
+    }
+    for (Move move : job.moves()) {
+      TableRecord table = state.table(move.table());
+      if (table == null || table.state() != TableState.READY) {
+        if (job.kind() == JobKind.MOVE_SLOTS) {
+          return "the table was dropped";
+        }
+      } else if (!move.hasArrived(table)) {
+        return "slots " + move.from() + "-" + move.to() + " of " + table.name() + " left node "
+            + move.source()
+            + ", but not all went to node " + move.target() + "; repeat the command";
+      }
+    }
+    return job.kind() == JobKind.REBALANCE && job.moves().size() >= JobRecord.MOST_MOVES
+        ? "it stopped at the limit of " + JobRecord.MOST_MOVES + " moves for one job; rebalance again"
+        : "";
+  }
+
   static JobRecord ended(JobRecord job, String leftOver, long nowMs) {
     JobStatus how = job.status() == JobStatus.CANCELLING
         ? JobStatus.CANCELLED

@@ -107,7 +107,8 @@ final class TaskJobs {
       return abort(state, job.failed("the table was dropped", nowMs), nowMs);
     }
     changes.addAll(job.kind().restoresTable()
-        ? List.of(new Change.JobPut(job.with(task).next(JobStep.ANNOUNCE, state.nextVersion(), nowMs)))
+        ? ReplacedStates.planDrop(state,
+            job.with(task).holding(job.heldTables()).next(JobStep.ANNOUNCE, state.nextVersion(), nowMs))
         : JobSteps.over(state, job.with(task).done(nowMs)));
     return new Decision.Accepted(changes, job.id());
   }

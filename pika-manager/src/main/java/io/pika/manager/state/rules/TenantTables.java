@@ -34,7 +34,7 @@ public final class TenantTables {
 
   private TenantTables() {}
 
-  /** The tables that count against the quota: all but views and those being dropped. */
+  /** A tenant's tables, without views and those being dropped. */
   public static List<TableRecord> live(StateView state, int tenant) {
     return state.tablesOf(tenant).stream()
         .filter(table -> table.state() != TableState.DROPPING && !table.isView()).toList();
@@ -49,7 +49,7 @@ public final class TenantTables {
     TableRecord created = null;
     for (Change change : accepted.changes()) {
       if (change instanceof Change.TablePut(TableRecord table)) {
-        Refusal refusal = creationRefusal(state, table);
+        Refusal refusal = creationRefusal(state, table, accepted);
         if (refusal != null) {
           return new Decision.Rejected(refusal);
         }
@@ -63,7 +63,8 @@ public final class TenantTables {
         new Decision.Accepted(changes, accepted.answer()));
   }
 
-  private static @Nullable Refusal creationRefusal(StateView state, TableRecord table) {
+  private static @Nullable Refusal creationRefusal(StateView state, TableRecord table,
+      Decision.Accepted creation) {
     String name = table.name();
     Refusal refusal = Tenants.ownerRefusal(state, name);
     if (refusal != null) {
@@ -79,9 +80,12 @@ public final class TenantTables {
     if (table.isView()) {
       return ViewLimits.refusal(state, tenant.id(), Objects.requireNonNull(lineage).sourceId());
     }
-    // A recovery brings back what the tenant had, even if its quota was lowered below that.
-    int quota = lineage != null && lineage.kind() == Lineage.Kind.RECOVERY ? 0 : tenant.limits().tables();
-    return quota != 0 && live(state, tenant.id()).size() >= quota
+    // A recovery brings back what the tenant had, even if its quota was lowered below that. A restore in place makes room when it ends.
+    boolean exempt = (lineage != null && lineage.kind() == Lineage.Kind.RECOVERY)
+        || creation.changes().stream()
+            .anyMatch(change -> change instanceof Change.JobPut(JobRecord job) && Exchanges.isExchange(job));
+    int quota = exempt ? 0 : tenant.limits().tables();
+    return quota != 0 && ReplacedStates.counted(state, tenant.id()) >= quota
         ? Refusal.conflict("table_quota_exceeded",
             "tenant " + tenant.name() + " has reached its table quota of " + quota,
             "drop a table, or ask the operator for a higher quota")
