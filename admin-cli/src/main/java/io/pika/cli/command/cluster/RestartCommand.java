@@ -1,7 +1,6 @@
 package io.pika.cli.command.cluster;
 
 import io.pika.cli.api.ApiException;
-import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.command.ExitCode;
 import io.pika.cli.command.ManagerOptions;
@@ -19,7 +18,6 @@ import io.pika.cli.show.Progress;
 import io.pika.cli.show.Screen;
 import io.pika.cli.startup.Startup;
 import io.pika.manager.rest.body.ClusterBody;
-import io.pika.manager.rest.body.JobBody;
 import io.pika.manager.rest.body.NodeBody;
 import java.io.IOException;
 import java.time.Duration;
@@ -96,7 +94,7 @@ public final class RestartCommand implements Callable<Integer> {
     try (Progress progress = new Progress(screen)) {
       for (int node : chosen) {
         String name = name(known, node);
-        restart(api, screen, node, name);
+        restart(api, screen, node);
         progress.done(name + " was restarted");
       }
       if (nodes.isEmpty()) {
@@ -169,14 +167,10 @@ public final class RestartCommand implements Callable<Integer> {
         .collect(Collectors.joining(", "));
   }
 
-  private void restart(ManagerApi api, Screen screen, int node, String name)
-      throws ApiException, InterruptedException {
-    JsonNode job = new JobWait(api, screen).await(
+  private void restart(ManagerApi api, Screen screen, int node) throws ApiException, InterruptedException {
+    new JobWait(api, screen).await(
         api.order("POST", "/nodes/" + node + "/restart", Map.of("acceptPause", acceptPause)),
         Duration.ofSeconds(timeoutSeconds));
-    if (!Bodies.read(job, JobBody.class).status().equals("done")) {
-      throw new ApiException(ApiException.Kind.FAILED, "the restart of " + name + " was cancelled");
-    }
   }
 
   /** Each when it leads, until one leads that was restarted: those that stand by know nobody who may ask for it. */

@@ -8,6 +8,7 @@ import io.pika.cli.show.Column;
 import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Screen;
 import io.pika.cli.show.TextTable;
+import io.pika.core.model.FeatureLevel;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,6 +58,10 @@ public final class UpgradeCommands implements Runnable {
     Screen screen = output.screen(surroundings);
     JsonNode upgrade = manager.api(surroundings).order("POST", "/upgrade/finalize", null);
     screen.done(upgrade, summary(upgrade));
+    if (upgrade.path("featureLevel").asInt(0) < FeatureLevel.MAX) {
+      screen.hint("warning: this version supports feature level " + FeatureLevel.MAX
+          + ", but the manager runs an older one; restart it with this version and finalize again");
+    }
     return ExitCode.OK;
   }
 

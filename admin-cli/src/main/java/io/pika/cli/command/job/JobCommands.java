@@ -112,7 +112,7 @@ public final class JobCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "watch", mixinStandardHelpOptions = true, description = "Show a job's progress until it ends.")
+  @Command(name = "watch", mixinStandardHelpOptions = true, description = "Show a job's progress until it ends. Fails unless the job is done.")
   int watch(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "ID", description = "Job ID, from job list.") long id,
       @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "600", description = "Maximum time to wait. Default: ${DEFAULT-VALUE}.") int timeoutSeconds)

@@ -3,6 +3,7 @@ package io.pika.cli.command.job;
 import io.pika.cli.api.ApiException;
 import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
+import io.pika.cli.show.Cells;
 import io.pika.cli.show.Progress;
 import io.pika.cli.show.Screen;
 import io.pika.manager.rest.body.JobBody;
@@ -24,7 +25,7 @@ public final class JobWait {
     this.screen = screen;
   }
 
-  /** The job as it ended. */
+  /** Returns the job once it is done. Any other end is an error. */
   public JsonNode await(JsonNode accepted, Duration patience) throws ApiException, InterruptedException {
     long deadline = System.nanoTime() + patience.toNanos();
     JsonNode json = accepted;
@@ -41,10 +42,22 @@ public final class JobWait {
         json = look(id, json, progress);
         job = Bodies.read(json, JobBody.class);
       }
-      if (job.status().equals("failed")) {
-        throw new ApiException(ApiException.Kind.FAILED, Jobs.title(job) + " failed: " + job.error());
-      }
-      return json;
+    }
+    refuseUnsuccessful(job);
+    String unconfirmed = job.resultOr("unconfirmed", "");
+    if (!unconfirmed.isEmpty()) {
+      screen.hint("warning: " + Cells.count(Long.parseLong(unconfirmed), "nodes")
+          + " did not confirm the change. A node that runs but cannot reach the manager serves clients"
+          + " with the old settings until it reconnects");
+    }
+    return json;
+  }
+
+  /** Throws if the job has ended and is not done. */
+  static void refuseUnsuccessful(JobBody job) throws ApiException {
+    if (job.isOver() && !job.status().equals("done")) {
+      throw new ApiException(ApiException.Kind.FAILED, Jobs.title(job)
+          + (job.status().equals("failed") ? " failed: " + job.error() : " was " + job.status()));
     }
   }
 
@@ -58,7 +71,9 @@ public final class JobWait {
           progress.waiting("the manager does not answer; the job resumes when it is back");
           yield before;
         }
-        case REFUSED, NOT_PERMITTED, FAILED -> throw trouble;
+        case REFUSED -> throw new ApiException(ApiException.Kind.FAILED,
+            "the outcome of job " + id + " is unknown: " + trouble.getMessage());
+        case NOT_PERMITTED, FAILED -> throw trouble;
       };
     }
   }

@@ -29,6 +29,7 @@ public final class WaitOptions {
   public void finish(ManagerApi api, Screen screen, JsonNode accepted, Function<JobBody, String> sentence)
       throws ApiException, InterruptedException {
     if (noWait) {
+      JobWait.refuseUnsuccessful(Bodies.read(accepted, JobBody.class));
       screen.done(accepted, "job " + accepted.path("id").asString(""));
       return;
     }
@@ -39,11 +40,6 @@ public final class WaitOptions {
   /** Returns the job if it succeeds. */
   public JsonNode await(ManagerApi api, Screen screen, JsonNode accepted)
       throws ApiException, InterruptedException {
-    JsonNode json = new JobWait(api, screen).await(accepted, Duration.ofSeconds(timeoutSeconds));
-    JobBody job = Bodies.read(json, JobBody.class);
-    if (job.status().equals("cancelled")) {
-      throw new ApiException(ApiException.Kind.FAILED, Jobs.title(job) + " was cancelled");
-    }
-    return json;
+    return new JobWait(api, screen).await(accepted, Duration.ofSeconds(timeoutSeconds));
   }
 }

@@ -7,6 +7,7 @@ import io.pika.cli.command.OutputOptions;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.command.backup.BackupCommands;
 import io.pika.cli.command.job.WaitOptions;
+import io.pika.manager.rest.body.JobBody;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -28,14 +29,19 @@ public final class RestoreCommands {
   static final class Kept {
     @Option(names = "--keep-as", paramLabel = "NAME", description = "Name of the branch that keeps the replaced state. Default: NAME-before-TIME.")
     @Nullable String name;
-    @Option(names = "--ttl", paramLabel = "DURATION", description = "Drop that branch after this time. Default: never.")
+    @Option(names = "--ttl", paramLabel = "DURATION", description = "Drop that branch after this time, or never. Default: when the table expires, if it is a branch with a TTL.")
     @Nullable String ttl;
+
+    @Option(names = "--discard", description = "Drop the replaced state instead of keeping it. This cannot be undone.") boolean discard;
 
     Map<String, Object> body(@Nullable String at) {
       Map<String, Object> body = new LinkedHashMap<>();
       Optional.ofNullable(at).ifPresent(given -> body.put("at", given));
       Optional.ofNullable(name).ifPresent(given -> body.put("keepAs", given));
       Optional.ofNullable(ttl).ifPresent(given -> body.put("ttl", given));
+      if (discard) {
+        body.put("discard", true);
+      }
       return body;
     }
   }
@@ -56,9 +62,21 @@ public final class RestoreCommands {
     int run(String route, Map<String, Object> body) throws Exception {
       ManagerApi api = manager.api(surroundings);
       wait.finish(api, output.screen(surroundings), api.order("POST", route, body),
-          job -> "table " + table + " is restored as of " + job.resultOr("at", "now")
-              + "; to undo that: ./pika table restore " + table + " --from " + job.table());
+          this::summary);
       return ExitCode.OK;
+    }
+
+    private String summary(JobBody job) {
+      String restored = "table " + table + " is restored as of " + job.resultOr("at", "now");
+      if (Boolean.parseBoolean(job.resultOr("discarded", ""))) {
+        return restored + "; its old data is discarded";
+      }
+      String dropped = job.resultOr("dropped", "");
+      return (dropped.isEmpty()
+          ? ""
+          : "the older state " + dropped + " is discarded to stay within the table quota\n")
+          + restored
+          + "; to undo that: ./pika table restore " + table + " --from " + job.table();
     }
 
     String path() {
@@ -101,7 +119,8 @@ public final class RestoreCommands {
   @Command(name = "reset", mixinStandardHelpOptions = true, description = {
       "Replace a branch's data by that of its parent.",
       "Its name, number, logins, settings and open connections stay. The replaced state is kept as a branch."}, footer = {
-          "", "Example:", "  ./pika table reset acme/staging --ttl 1h"})
+          "", "Examples:", "  ./pika table reset acme/staging --ttl 1h",
+          "  ./pika table reset acme/staging --discard"})
   public static final class Reset extends InPlace {
     @Option(names = "--at", paramLabel = "TIME", description = AT_HELP
         + " Default: now.") private @Nullable String at;

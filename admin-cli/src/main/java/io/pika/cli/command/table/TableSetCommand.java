@@ -94,13 +94,15 @@ public final class TableSetCommand implements Callable<Integer> {
     }
     List<String> made = new ArrayList<>();
     for (Change job : jobs) {
-      made.add(job.text);
+      JsonNode accepted = api.order(job.method, path + "/" + job.route, job.body);
+      made.add(
+          wait.noWait ? job.text + " once job " + accepted.path("id").asString("") + " is done" : job.text);
       boolean isLast = settings.isEmpty() && made.size() == jobs.size();
       wait.finish(api,
           isLast
               ? screen
               : new Screen(new PrintWriter(Writer.nullWriter()), screen.err(), Screen.TerminalTraits.NONE),
-          api.order(job.method, path + "/" + job.route, job.body), summary(made));
+          accepted, summary(made));
     }
     for (Change setting : settings) {
       JsonNode answer = api.order(setting.method, path + "/" + setting.route, setting.body);
