@@ -84,10 +84,7 @@ public final class DiskProbe implements AutoCloseable {
       unansweredSinceNanos = clock.nanos();
     }
     try {
-      // Both sizes are 0 if they are unknown.
-      freeBytes = directory.toFile().getTotalSpace() == 0
-          ? Long.MAX_VALUE
-          : directory.toFile().getUsableSpace();
+      freeBytes = FreeSpace.of(directory);
       if (!isFull()) {
         write();
       }

@@ -1,5 +1,6 @@
 package io.pika.core.journal;
 
+import io.pika.core.disk.DiskReserve;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -29,9 +30,11 @@ public final class DirectoryDisk implements Disk {
       .asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
   private final Path directory;
+  private final DiskReserve reserve;
 
-  private DirectoryDisk(Path directory) {
+  private DirectoryDisk(Path directory, DiskReserve reserve) {
     this.directory = directory;
+    this.reserve = reserve;
   }
 
   /** Makes the directory when it is not there. */
@@ -39,7 +42,12 @@ public final class DirectoryDisk implements Disk {
     if (!Files.isDirectory(directory)) {
       Files.createDirectories(directory, OWNER_DIRECTORY);
     }
-    return new DirectoryDisk(directory);
+    return new DirectoryDisk(directory, DiskReserve.NONE);
+  }
+
+  /** The same directory, whose writes take space from the reserve when the disk is full. */
+  public DirectoryDisk using(DiskReserve space) {
+    return new DirectoryDisk(directory, space);
   }
 
   @Override
@@ -92,7 +100,7 @@ public final class DirectoryDisk implements Disk {
 
   @Override
   public Output append(String file) throws IOException {
-    return new ChannelOutput(open(file));
+    return new ChannelOutput(open(file), reserve);
   }
 
   @Override
@@ -121,7 +129,7 @@ public final class DirectoryDisk implements Disk {
     return channel;
   }
 
-  private record ChannelOutput(FileChannel channel) implements Output {
+  private record ChannelOutput(FileChannel channel, DiskReserve reserve) implements Output {
     @Override
     public long size() throws IOException {
       return channel.size();
@@ -130,7 +138,7 @@ public final class DirectoryDisk implements Disk {
     @Override
     public void write(ByteBuffer bytes) throws IOException {
       while (bytes.hasRemaining()) {
-        channel.write(bytes);
+        reserve.write(bytes.remaining(), () -> channel.write(bytes));
       }
     }
 

@@ -32,8 +32,7 @@ public final class RepeatedWarnings extends TurboFilter {
   private static final class Count {
     long seen;
     String lastTemplate = "";
-    @Nullable
-    Object @Nullable [] lastArguments;
+    @Nullable Object @Nullable [] lastArguments;
   }
 
   /** Logback's XML configuration needs this constructor. */
