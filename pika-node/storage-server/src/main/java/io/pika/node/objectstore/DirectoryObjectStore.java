@@ -2,6 +2,7 @@ package io.pika.node.objectstore;
 
 import static java.util.Objects.requireNonNull;
 
+import io.pika.core.disk.FreeSpace;
 import io.pika.node.storage.ObjectStoreException;
 import io.pika.node.storage.ObjectStoreException.Kind;
 import java.io.IOException;
@@ -36,6 +37,8 @@ final class DirectoryObjectStore implements ObjectStore {
   private static final int LINK_ATTEMPTS = 10;
   /** The channel copies heap content into a direct buffer of this size, which its thread keeps. */
   private static final int WRITE_BYTES = 256 << 10;
+  /** Such objects may use the last space of the disk, because manifests and short deltas are needed to free any. */
+  private static final int SMALL_BYTES = 256 << 10;
 
   /**
    * What tells the store's volume from its empty mount point.
@@ -94,6 +97,11 @@ final class DirectoryObjectStore implements ObjectStore {
   }
 
   private boolean write(String key, ByteBuffer content) throws IOException {
+    if (content.remaining() > SMALL_BYTES
+        && FreeSpace.of(root) - content.remaining() < FreeSpace.FOR_OBJECTS) {
+      throw new IOException("No space left on device: its last " + (FreeSpace.FOR_OBJECTS >> 20)
+          + " MB are kept for deletes");
+    }
     Path base = anchoredRoot();
     Path incoming = base.resolve(INCOMING);
     Path temporary = incoming.resolve(UUID.randomUUID().toString());

@@ -43,8 +43,9 @@ public final class BlockReader {
   /** Appends a block's raw content. A range that is larger than the block must fit one GET. */
   public void read(Block type, BlockRef block, Range range, Access access, Spool out)
       throws StorageException {
+    Access first = type == Block.DELTA && access.fillsCache() && cache.isBesideStore() ? Access.BULK : access;
     // The second attempt tells a damaged cache file from a damaged object.
-    if (!tryRead(type, block, range, access, out) && !tryRead(type, block, range, Access.VERIFY, out)) {
+    if (!tryRead(type, block, range, first, out) && !tryRead(type, block, range, Access.VERIFY, out)) {
       throw Block.damaged(block.getObject(),
           "wrong checksum or length of the block at offset " + block.getOffset());
     }

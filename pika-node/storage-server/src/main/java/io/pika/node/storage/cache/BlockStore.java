@@ -175,9 +175,19 @@ public final class BlockStore {
     return cache.newUnpooledSpool();
   }
 
-  /** Frees idle buffers. Call it about once a second. */
+  /** Whether temporary files would probably fail. */
+  public boolean isDiskFull() {
+    return cache.isDiskFull();
+  }
+
+  /** Whether the store is on this machine's disk, and that is so full that tables accept only deletes. Never blocks. */
+  public boolean isStoreNearlyFull() {
+    return cache.isStoreNearlyFull();
+  }
+
+  /** Frees idle buffers, and cached data if the disk is short of space. Call it about once a second. */
   public void sweep() {
-    cache.buffers().sweep();
+    cache.sweep();
   }
 
   public BlockReader newReader() {
@@ -187,7 +197,9 @@ public final class BlockStore {
   /** Uploads a delta or pack. Its name is unique, so an existing object can only be an earlier attempt of this request. */
   public void upload(String object, ByteBuffer content) throws StorageException {
     put(object, content);
-    cache.write(object, 0, content, Access.SCAN, usage);
+    if (!cache.isBesideStore()) {
+      cache.write(object, 0, content, Access.SCAN, usage);
+    }
   }
 
   private boolean put(String object, ByteBuffer content) throws StorageException {

@@ -1,5 +1,6 @@
 package io.pika.node.storage.cache;
 
+import io.pika.core.disk.FreeSpace;
 import io.pika.node.storage.format.BufferPool;
 import io.pika.node.storage.format.Spool;
 import java.io.IOException;
@@ -23,13 +24,14 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Byte ranges of objects, one file each, in a segmented LRU: uploads and scans enter on probation, and lookups join the hot set.
- * Temporary files count against the same capacity and evict cached data.
+ * Temporary files count against the same capacity and evict cached data. It gives up its files when the disk is short of space.
  *
  * <p>It is best effort: a file that is missing or cannot be written is a miss, and readers verify what they get. It starts empty, so it
  * never hides a changed object-store setting. Thread-safe; no file is touched under the monitor, which heartbeats need on a stalled disk too.
@@ -40,6 +42,13 @@ public final class DiskCache {
   /** Bounds the number of files and their index on the heap. */
   private static final long MAX_EXTENTS = Runtime.getRuntime().maxMemory() / 4096;
   private static final Logger LOG = LoggerFactory.getLogger(DiskCache.class);
+
+  /** Where the cache is, seen from the object store. */
+  public enum Placement {
+    APART,
+    /** The store is a directory on this machine, so copies of its objects would only double the space that they take. */
+    BESIDE_STORE
+  }
 
   private record Extent(long id, String object, long offset, int length, TableUsage owner) {
     long end() {
@@ -53,7 +62,13 @@ public final class DiskCache {
 
   private final Path directory;
   private final long capacityBytes;
+  private final Placement placement;
+  private final LongSupplier freeSpace;
   private final BufferPool buffers;
+  /** Takes the place of long-lived temporary files on a full disk. */
+  private final BufferPool fallback;
+  /** Of the disk, as of the last write or sweep. */
+  private volatile long freeBytes = Long.MAX_VALUE;
   /** The extents of an object by offset. They do not overlap. */
   private final Map<String, NavigableMap<Long, Extent>> objects = new HashMap<>();
   private final SequencedSet<Extent> probation = new LinkedHashSet<>();
@@ -68,15 +83,28 @@ public final class DiskCache {
   private long hotBytes;
   private long lastId;
 
+  /** Assumes that the disk has room. */
   public DiskCache(Path directory, long capacityBytes) {
     this(directory, capacityBytes, DiskCache::delete);
   }
 
+  public DiskCache(Path directory, long capacityBytes, Placement placement, LongSupplier freeSpace) {
+    this(directory, capacityBytes, placement, freeSpace, DiskCache::delete);
+  }
+
   DiskCache(Path directory, long capacityBytes, Consumer<Path> deleter) {
+    this(directory, capacityBytes, Placement.APART, () -> Long.MAX_VALUE, deleter);
+  }
+
+  private DiskCache(Path directory, long capacityBytes, Placement placement, LongSupplier freeSpace,
+      Consumer<Path> deleter) {
+    this.placement = placement;
+    this.freeSpace = freeSpace;
     this.deleter = deleter;
     this.directory = directory;
     this.capacityBytes = capacityBytes;
     this.buffers = new BufferPool(Math.min(capacityBytes, Runtime.getRuntime().maxMemory()) / 8);
+    this.fallback = new BufferPool(Math.min(capacityBytes, Runtime.getRuntime().maxMemory()) / 8);
     try (DirectoryStream<Path> old = Files.newDirectoryStream(Files.createDirectories(directory),
         "*.{page,spool}")) {
       old.forEach(DiskCache::delete);
@@ -91,11 +119,40 @@ public final class DiskCache {
   }
 
   Spool newUnpooledSpool() {
-    return new Spool(directory, this::charge, BufferPool.NONE);
+    return new Spool(directory, this::charge, isDiskFull() ? fallback : BufferPool.NONE);
   }
 
-  BufferPool buffers() {
-    return buffers;
+  private long measure() {
+    long bytes = freeSpace.getAsLong();
+    freeBytes = bytes;
+    return bytes;
+  }
+
+  boolean isDiskFull() { return measure() < FreeSpace.FOR_RECORDS; }
+
+  boolean isBesideStore() { return placement == Placement.BESIDE_STORE; }
+
+  /** Whether tables refuse writes until the store shrinks. Never blocks. */
+  boolean isStoreNearlyFull() {
+    return isBesideStore() && freeBytes < FreeSpace.FOR_WRITES;
+  }
+
+  /** Frees idle buffers, and as many files as the disk is short of. */
+  void sweep() {
+    buffers.sweep();
+    fallback.sweep();
+    long missingBytes = FreeSpace.FOR_CACHES - measure();
+    if (missingBytes > 0) {
+      evictOldest(missingBytes);
+      deleteObsolete();
+    }
+  }
+
+  private synchronized void evictOldest(long bytes) {
+    long targetBytes = usedBytes - bytes;
+    while (usedBytes > targetBytes && !(probation.isEmpty() && hot.isEmpty())) {
+      remove(probation.isEmpty() ? hot.getFirst() : probation.getFirst());
+    }
   }
 
   /** The cached bytes from an offset on, which may be fewer than asked for. Null on a miss. */
@@ -160,6 +217,9 @@ public final class DiskCache {
 
   /** Caches the parts of a range that are not cached yet. */
   void write(String object, long offset, ByteBuffer content, Access access, TableUsage owner) {
+    if (measure() < FreeSpace.FOR_CACHES) {
+      return;
+    }
     for (long at = offset; at < offset + content.limit();) {
       long end = Math.min(offset + content.limit(), at + MAX_EXTENT_BYTES);
       Extent cached = overlapping(object, at, end);

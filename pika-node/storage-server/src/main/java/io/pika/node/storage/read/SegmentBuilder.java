@@ -13,6 +13,8 @@ final class SegmentBuilder {
 
   private final BlockStore blocks;
   private final TailBudget budget;
+  /** The segment then has to fit into memory, so it keeps no long values. */
+  private final boolean diskFull;
   private final List<TailEntry> points = new ArrayList<>();
   private final List<TailEntry> ranges = new ArrayList<>();
   private final List<TailRun> runs = new ArrayList<>();
@@ -21,6 +23,7 @@ final class SegmentBuilder {
   SegmentBuilder(BlockStore blocks, TailBudget budget) {
     this.blocks = blocks;
     this.budget = budget;
+    this.diskFull = blocks.isDiskFull();
   }
 
   /** The earlier segments are contiguous and end at the offset of the records. */
@@ -44,7 +47,8 @@ final class SegmentBuilder {
 
   private void addPoint(TailEntry entry) {
     endRunIfFull();
-    entry.value().limit(budget.bytesToKeep(entry.value().limit()));
+    int length = entry.value().limit();
+    entry.value().limit(diskFull ? Math.min(length, TailBudget.MIN_VALUE_BYTES) : budget.bytesToKeep(length));
     points.add(entry);
   }
 

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class TailBudget {
   private static final int MAX_VALUE_BYTES = 1 << 20;
   /** Covers the metadata of any key. */
-  private static final int MIN_VALUE_BYTES = 64;
+  static final int MIN_VALUE_BYTES = 64;
 
   private final long capacityBytes;
   private final AtomicLong usedBytes = new AtomicLong();

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.pika.core.disk.FreeSpace;
 import io.pika.core.model.Table;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.StorageStatus;
@@ -52,7 +53,17 @@ public final class StorageServer implements Role {
    */
   public record Options(int self, String clusterId, Path directory, Topology topology, IntFunction<Wal> wal,
       ObjectStore objects,
-      UploadIntervals uploadIntervals, long cacheBytes, KeySource keys, HistoryLimit historyLimit) {
+      UploadIntervals uploadIntervals, long cacheBytes, KeySource keys, HistoryLimit historyLimit,
+      DiskCache.Placement placement) {
+    /** With a store on another disk. */
+    public Options(int self, String clusterId, Path directory, Topology topology, IntFunction<Wal> wal,
+        ObjectStore objects, UploadIntervals uploadIntervals, long cacheBytes, KeySource keys,
+        HistoryLimit historyLimit) {
+      this(self, clusterId, directory, topology, wal, objects, uploadIntervals, cacheBytes, keys,
+          historyLimit,
+          DiskCache.Placement.APART);
+    }
+
     /** With one interval for all sizes. */
     public Options(int self, String clusterId, Path directory, Topology topology, IntFunction<Wal> wal,
         ObjectStore objects, Duration uploadInterval, long cacheBytes, KeySource keys,
@@ -92,7 +103,8 @@ public final class StorageServer implements Role {
       guarded.observe(objects);
     }
     probe = new StoreProbe(objects, listings, probePrefix, failures);
-    cache = new DiskCache(options.directory(), options.cacheBytes());
+    cache = new DiskCache(options.directory(), options.cacheBytes(), options.placement(),
+        () -> FreeSpace.of(options.directory()));
     var context = new StoredTable.Context(options.clusterId(),
         new BlockStore(objects, cache, Math.min(options.cacheBytes(), Runtime.getRuntime().maxMemory() / 6),
             prefetch).withKeys(options.keys()),

@@ -231,8 +231,7 @@ final class TableWorker {
       return null;
     }
     follow(table);
-    boolean suspended = isSuspended(table);
-    FoldPolicy policy = suspended ? FoldPolicy.SUSPENDED : FoldPolicy.ACTIVE;
+    FoldPolicy policy = policyOf(table);
     long windowStartMs = windowStartMs(table);
     if (!resumed) {
       return () -> {
@@ -254,6 +253,13 @@ final class TableWorker {
       };
     }
     return due ? () -> maintain(policy, windowStartMs) : null;
+  }
+
+  private FoldPolicy policyOf(Table table) {
+    if (isSuspended(table)) {
+      return FoldPolicy.SUSPENDED;
+    }
+    return stored.isStoreNearlyFull() ? FoldPolicy.LOW_DISK : FoldPolicy.ACTIVE;
   }
 
   private boolean isUploadDue(Table table) {

@@ -19,7 +19,9 @@ public enum FoldPolicy {
   /** Keeps the next wake short and the stored size small. */
   SUSPENDED(64 << 10, 2 << 20, 8, 2),
   /** Folds every delta, because deletes and overwrites lower the metered size only in a fold. */
-  OVER_QUOTA(1, 1, 1, 3);
+  OVER_QUOTA(1, 1, 1, 3),
+  /** Turns deletes into free space soon, because writes are refused until then. */
+  LOW_DISK(1, 1, 1, 2);
 
   /** Uploads wait for the fold when the deltas reach this size. */
   public static final long MAX_TAIL_BYTES = 64 << 20;

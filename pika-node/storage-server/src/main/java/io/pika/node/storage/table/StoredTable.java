@@ -79,6 +79,11 @@ public final class StoredTable {
     return storage;
   }
 
+  /** See {@link BlockStore#isStoreNearlyFull}. */
+  public boolean isStoreNearlyFull() {
+    return blocks.isStoreNearlyFull();
+  }
+
   /** The table was dropped or reassigned: running work stops at its next check. */
   public void retire() {
     retired = true;
