@@ -17,4 +17,9 @@ public interface LocalMembers {
   default @Nullable CompletableFuture<WalReply> execute(WalExecuteRequest request) {
     return null;
   }
+
+  /** Whether the only member's disk has no room for any write. A writer otherwise learns that only by an append. Never blocks. */
+  default boolean isDiskFull() {
+    return false;
+  }
 }

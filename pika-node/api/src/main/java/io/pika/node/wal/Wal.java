@@ -29,9 +29,15 @@ public interface Wal {
    * The part of a table's log that the WAL retains. Both offsets are record boundaries.
    *
    * @param start everything before it is in the object store
-   * @param limitBytes the writer must refuse new writes while this much or more is retained
+   * @param limitBytes the writer must refuse new writes while this much or more is retained. It is {@link #DISK_LOW} or
+   *     {@link #DISK_FULL} if the WAL's disk is short of space
    */
   record Extent(int table, long start, long end, long limitBytes) {
+    /** The writer may still accept deletes. */
+    public static final long DISK_LOW = 0;
+    /** It must refuse deletes too. Writers of earlier releases do that for both limits. */
+    public static final long DISK_FULL = -1;
+
     public long retainedBytes() {
       return end - start;
     }

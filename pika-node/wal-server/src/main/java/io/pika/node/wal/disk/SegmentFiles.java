@@ -1,5 +1,6 @@
 package io.pika.node.wal.disk;
 
+import io.pika.core.disk.DiskReserve;
 import io.pika.core.rpc.WalSnapshot;
 import io.pika.node.wal.state.RecordStore;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,6 +38,7 @@ public final class SegmentFiles implements RecordStore, AutoCloseable {
   private static final int MAX_OPEN_FILES = 64;
 
   private final Path directory;
+  private final DiskReserve reserve;
   /** By table and start offset. A segment's content ends where the next one starts, even if its file is longer. */
   private final SortedMap<Integer, NavigableMap<Long, Segment>> tables = new TreeMap<>();
   private final LinkedHashMap<Segment, FileChannel> open = new LinkedHashMap<>(16, 0.75f, true);
@@ -99,7 +102,12 @@ public final class SegmentFiles implements RecordStore, AutoCloseable {
   }
 
   public SegmentFiles(Path directory) {
+    this(directory, DiskReserve.NONE);
+  }
+
+  public SegmentFiles(Path directory, DiskReserve reserve) {
     this.directory = directory;
+    this.reserve = reserve;
   }
 
   static String name(int table, long start) {
@@ -152,9 +160,8 @@ public final class SegmentFiles implements RecordStore, AutoCloseable {
         : add(table, offset);
     segment.checksum.update(bytes.duplicate());
     segment.crc = (int) segment.checksum.getValue();
-    FileChannel channel = channel(segment);
     while (bytes.hasRemaining()) {
-      segment.length += channel.write(bytes, segment.length);
+      reserve.write(bytes.remaining(), () -> segment.length += channel(segment).write(bytes, segment.length));
     }
   }
 
@@ -193,8 +200,11 @@ public final class SegmentFiles implements RecordStore, AutoCloseable {
   }
 
   private Segment add(int table, long start) {
-    Segment segment = new Segment(table, start);
-    segments(table).put(start, segment);
+    return add(new Segment(table, start));
+  }
+
+  private Segment add(Segment segment) {
+    segments(segment.table).put(segment.start, segment);
     added.add(segment);
     return segment;
   }
@@ -203,8 +213,11 @@ public final class SegmentFiles implements RecordStore, AutoCloseable {
     if (added.contains(segment)) {
       return segment;
     }
-    Segment copy = add(segment.table, segment.start);
-    Files.copy(segment.file, copy.file);
+    Segment copy = new Segment(segment.table, segment.start);
+    reserve.write(segment.length,
+        () -> Files.copy(segment.file, copy.file, StandardCopyOption.REPLACE_EXISTING));
+    // Only now, so that the records stay readable if the copy fails.
+    add(copy);
     copy.checksum = segment.checksum;
     copy.length = segment.length;
     delete(segment);

@@ -8,6 +8,8 @@ public final class Compaction {
   private static final long LOG_BYTES = 64L << 20;
   /** Ratis keeps an index of all unpurged entries on the heap. */
   private static final long LOG_ENTRIES = 20_000;
+  private static final long URGENT_LOG_BYTES = 8L << 20;
+  private static final Duration URGENT_INTERVAL = Duration.ofSeconds(3);
   /** A new snapshot restarts a transfer of the old one, so the log may grow this many times larger during a transfer. */
   private static final int TRANSFER_FACTOR = 16;
 
@@ -24,6 +26,11 @@ public final class Compaction {
 
   void tick() throws IOException {
     tick(LOG_BYTES, LOG_ENTRIES);
+  }
+
+  /** For a disk that is short of space: only a snapshot frees the raft log and the segments that were trimmed. */
+  void tickUrgently() throws IOException {
+    tick(URGENT_LOG_BYTES, System.nanoTime() - draftedNanos < URGENT_INTERVAL.toNanos() ? LOG_ENTRIES : 1);
   }
 
   /** Publishes a tick after drafting, so that a follower that is slightly behind still finds its entries in the log. */

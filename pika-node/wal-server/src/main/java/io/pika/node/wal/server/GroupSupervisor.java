@@ -1,5 +1,6 @@
 package io.pika.node.wal.server;
 
+import io.pika.core.disk.DiskReserve;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalGroupStatus;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -57,7 +59,7 @@ final class GroupSupervisor {
   }
 
   private record Running(MemberDirectory directory, RaftMember member, WalGroupService service,
-      Membership membership, Compaction compaction, DroppedTables dropped) {}
+      @Nullable SoleMember sole, Membership membership, Compaction compaction, DroppedTables dropped) {}
 
   GroupSupervisor(int id, WalServer.Options options, RaftTransport transport, WalMetrics metrics,
       Intervals intervals) {
@@ -205,7 +207,8 @@ final class GroupSupervisor {
     }
     RaftMember member;
     try {
-      member = new RaftMember(directory, group.founders(), transport);
+      member = new RaftMember(directory, group.founders(), transport,
+          Objects.requireNonNullElse(options.reserve(), DiskReserve.NONE));
     } catch (IOException | RuntimeException failure) {
       if (failedStarts++ == 0) {
         firstFailedStartNanos = System.nanoTime();
@@ -222,9 +225,11 @@ final class GroupSupervisor {
       throw failure;
     }
     failedStarts = 0;
-    WalGroupService service = new WalGroupService(member, new GroupCommit(id, member::propose, metrics),
-        options.topology(), options.tableLimitBytes());
-    running = new Running(directory, member, service, new Membership(member, transport),
+    DiskReserve reserve = options.reserve();
+    SoleMember sole = reserve == null ? null : new SoleMember(reserve);
+    WalGroupService service = new WalGroupService(id, member, sole, metrics, options.topology(),
+        options.tableLimitBytes());
+    running = new Running(directory, member, service, sole, new Membership(member, transport),
         new Compaction(member, intervals.snapshot()),
         new DroppedTables(id, options.topology(), member.machine()));
   }
@@ -238,6 +243,11 @@ final class GroupSupervisor {
       return;
     }
     Throwable failure = member.machine().failure();
+    SoleMember sole = now.sole();
+    if (failure != null && sole != null && sole.isCurrent()) {
+      restartWhenThereIsSpace(now, sole, group, failure);
+      return;
+    }
     if (failure != null || !now.directory().isFormatted()) {
       stopMember();
       throw new IOException(failure == null ? now.directory().path() + " has disappeared" : describe(failure),
@@ -251,13 +261,39 @@ final class GroupSupervisor {
     }
     member.syncTerm();
     now.dropped().recheck();
-    now.service().refresh(options.directory().toFile().getUsableSpace());
+    now.service().refresh(sole == null ? options.directory().toFile().getUsableSpace() : sole.freeBytes());
     if (member.isLeader()) {
       lead(now, group);
     } else if (member.leader() != 0) {
       member.rpc().forgetErrors();
     }
-    now.compaction().tick();
+    if (sole == null) {
+      now.compaction().tick();
+    } else {
+      maintainAlone(now, sole);
+    }
+  }
+
+  private void maintainAlone(Running now, SoleMember sole) throws IOException {
+    sole.observe(now.member());
+    Objects.requireNonNull(options.reserve()).refill();
+    if (!now.service().isDiskLow()) {
+      now.compaction().tick();
+    } else if (sole.hasWorkingSpace()) {
+      now.compaction().tickUrgently();
+    }
+  }
+
+  /** Until then the failed member serves leases and reads. */
+  private void restartWhenThereIsSpace(Running now, SoleMember sole, WalGroup group, Throwable failure)
+      throws IOException {
+    if (sole.mayRestart()) {
+      LOG.warn("WAL group {}: restarting its member, which has failed: {}", id, describe(failure));
+      stopMember();
+      startMember(group);
+    } else {
+      now.service().stopWriters();
+    }
   }
 
   /** What fails here is tried again on the next tick. */

@@ -1,5 +1,6 @@
 package io.pika.node.wal.server;
 
+import io.pika.core.disk.DiskReserve;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalEntry;
@@ -23,9 +24,10 @@ final class RaftMember extends RatisHost<WalStateMachine> {
   /** The first commit index that a leader has announced to this member. Later ones would run away under load. */
   private volatile long catchUpIndex = Long.MAX_VALUE;
 
-  RaftMember(MemberDirectory directory, List<Integer> founders, RaftTransport transport) throws IOException {
+  RaftMember(MemberDirectory directory, List<Integer> founders, RaftTransport transport, DiskReserve reserve)
+      throws IOException {
     super(directory, founders, transport,
-        snapshots -> new WalStateMachine(new SegmentFiles(directory.records()),
+        snapshots -> new WalStateMachine(new SegmentFiles(directory.records(), reserve),
             snapshots, () -> format(transport.topology())));
     topology = transport.topology();
     recovery = directory.recovery();

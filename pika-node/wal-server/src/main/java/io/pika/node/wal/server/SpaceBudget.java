@@ -1,8 +1,10 @@
 package io.pika.node.wal.server;
 
+import io.pika.core.disk.FreeSpace;
 import io.pika.core.rpc.TableBacklog;
 import io.pika.core.rpc.WalCommand;
 import io.pika.node.fairness.Share;
+import io.pika.node.wal.Wal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +19,6 @@ import java.util.function.IntFunction;
 record SpaceBudget(long tableLimitBytes, long retainedBytes, Map<Share, Retained> shares, long freeBytes) {
   /** A group's bound, in table limits. */
   private static final int GROUP_FACTOR = 8;
-  private static final long LOW_DISK_BYTES = 256L << 20;
-  /** Kept for trims and snapshots, which free space. */
-  private static final long RESERVED_BYTES = 64L << 20;
 
   /** How far a share may exceed the group's bound with writes that it accepted before it saw its limit. */
   private static final long MAX_OVERSHOOT_BYTES = 1L << 30;
@@ -46,7 +45,7 @@ record SpaceBudget(long tableLimitBytes, long retainedBytes, Map<Share, Retained
    */
   long limitBytes(Share share) {
     if (isDiskLow()) {
-      return 0;
+      return isDiskFull() ? Wal.Extent.DISK_FULL : Wal.Extent.DISK_LOW;
     }
     if (shares.isEmpty() || retainedBytes / GROUP_FACTOR < tableLimitBytes) {
       return tableLimitBytes;
@@ -55,17 +54,23 @@ record SpaceBudget(long tableLimitBytes, long retainedBytes, Map<Share, Retained
     return Math.min(tableLimitBytes, GROUP_FACTOR * tableLimitBytes / shares.size() / tables);
   }
 
-  boolean isDiskLow() { return freeBytes < LOW_DISK_BYTES; }
+  boolean isDiskLow() { return freeBytes < FreeSpace.FOR_WRITES; }
+
+  boolean isDiskFull() { return freeBytes < FreeSpace.FOR_DELETES; }
+
+  SpaceBudget withFreeBytes(long bytes) {
+    return new SpaceBudget(tableLimitBytes, retainedBytes, shares, bytes);
+  }
 
   /** The margin keeps members that share a disk from passing the leadership around. */
   boolean canTakeOver() {
-    return freeBytes >= 2 * LOW_DISK_BYTES;
+    return freeBytes >= 2 * FreeSpace.FOR_WRITES;
   }
 
   /** Writers stop by themselves at the limit. This guards the disk against what they have already accepted. */
   boolean admits(WalCommand command) {
     long bytes = recordBytes(command);
-    return bytes == 0 || freeBytes - bytes >= RESERVED_BYTES;
+    return bytes == 0 || freeBytes - bytes >= FreeSpace.FOR_RECORDS;
   }
 
   /** Guards the other shares against a writer that ignores its limit. */
@@ -74,7 +79,7 @@ record SpaceBudget(long tableLimitBytes, long retainedBytes, Map<Share, Retained
     return recordBytes(command) > 0 && (bytes - MAX_OVERSHOOT_BYTES) / GROUP_FACTOR > tableLimitBytes;
   }
 
-  private static long recordBytes(WalCommand command) {
+  static long recordBytes(WalCommand command) {
     return (long) command.getAppend().size() + command.getFragment().getTotalBytes()
         - command.getFragment().getOffset();
   }

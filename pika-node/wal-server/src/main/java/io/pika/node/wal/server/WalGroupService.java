@@ -9,18 +9,23 @@ import io.pika.core.rpc.WalStamp;
 import io.pika.core.topology.Topology;
 import io.pika.node.fairness.Share;
 import io.pika.node.wal.state.MemberId;
+import io.pika.node.wal.state.WalState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Answers clients' calls for one running member. Thread-safe. */
 final class WalGroupService implements AutoCloseable {
   private static final int MAX_REPORTED_TABLES = 100;
+  private static final String DISK_FULL = "its disk is full";
 
   private final RaftMember member;
+  /** Null in a cluster. */
+  private final @Nullable SoleMember sole;
   private final GroupCommit commits;
   private final TailWaiters waiters = new TailWaiters();
   private final IntFunction<Share> shares;
@@ -29,12 +34,15 @@ final class WalGroupService implements AutoCloseable {
   private volatile List<Integer> voters = List.of();
   private volatile WalStamp stamp;
 
-  WalGroupService(RaftMember member, GroupCommit commits, Topology topology, long tableLimitBytes) {
+  WalGroupService(int group, RaftMember member, @Nullable SoleMember sole, WalMetrics metrics,
+      Topology topology,
+      long tableLimitBytes) {
     this.member = member;
-    this.commits = commits;
+    this.sole = sole;
     stamp = member.machine().stamp();
     shares = table -> Share.of(topology, table);
     budget = SpaceBudget.of(tableLimitBytes, List.of(), shares, Long.MAX_VALUE);
+    commits = new GroupCommit(group, this::propose, metrics);
   }
 
   /** @param why for clients' error messages; empty if this member merely does not lead */
@@ -43,6 +51,9 @@ final class WalGroupService implements AutoCloseable {
   }
 
   CompletableFuture<WalReply> execute(WalCommand command) {
+    if (answersAlone() && WalState.isQuery(command)) {
+      return CompletableFuture.completedFuture(query(command));
+    }
     if (!member.isLeader()) {
       return CompletableFuture.completedFuture(notLeader());
     }
@@ -50,8 +61,8 @@ final class WalGroupService implements AutoCloseable {
       // Its entry format may be above the feature level.
       return CompletableFuture.completedFuture(annotate(unavailable("it has not been recovered")));
     }
-    if (!budget.admits(command)) {
-      return CompletableFuture.completedFuture(annotate(unavailable("its disk is full")));
+    if (!(sole == null ? budget.admits(command) : sole.admits(command, budget.freeBytes()))) {
+      return CompletableFuture.completedFuture(annotate(unavailable(DISK_FULL)));
     }
     Share share = shares.apply(command.getTable());
     if (budget.isOverdrawn(share, command)) {
@@ -66,19 +77,53 @@ final class WalGroupService implements AutoCloseable {
     });
   }
 
+  private boolean answersAlone() {
+    return sole != null && sole.isCurrent();
+  }
+
+  private boolean servesReads() {
+    return answersAlone() || member.isLeader();
+  }
+
+  private WalReply query(WalCommand command) {
+    try {
+      return annotate(member.machine().query(command));
+    } catch (IOException error) {
+      return unavailable("it cannot read its records");
+    }
+  }
+
+  /** A sole member checks its disk for each entry, because another program can fill it between two refreshes. */
+  private CompletableFuture<List<WalReply>> propose(List<WalCommand> entry) {
+    if (sole != null) {
+      long freeBytes = sole.freeBytes();
+      budget = budget.withFreeBytes(freeBytes);
+      if (!sole.makeRoom(entry, freeBytes)) {
+        return CompletableFuture.failedFuture(new IOException(DISK_FULL));
+      }
+    }
+    return member.propose(entry);
+  }
+
+  private WalReply readState(int table, long offset) throws IOException {
+    return answersAlone()
+        ? member.machine().readEvenIfFailed(table, offset)
+        : member.machine().read(table, offset);
+  }
+
   /** Blocks. */
   WalReply read(int table, long offset) {
-    if (!member.isLeader()) {
+    if (!servesReads()) {
       return notLeader();
     }
     try {
-      WalReply reply = member.machine().read(table, offset);
+      WalReply reply = readState(table, offset);
       if (reply.getStatus() != Status.OK || !reply.getData().isEmpty()) {
         return reply;
       }
       // Committed bytes never change, but only a confirmed leader may say that there are no more.
       WalReply barrier = execute(WalCommand.newBuilder().setTable(table).setExtent(true).build()).join();
-      return barrier.getStatus() == Status.OK ? member.machine().read(table, offset) : barrier;
+      return barrier.getStatus() == Status.OK ? readState(table, offset) : barrier;
     } catch (IOException error) {
       return unavailable("it cannot read its records");
     }
@@ -87,7 +132,7 @@ final class WalGroupService implements AutoCloseable {
   /** What this member has applied, whether or not it leads. Empty if it lacks the offset. Blocks. */
   ByteBuffer readApplied(int table, long offset) {
     try {
-      return member.machine().read(table, offset).getData().asReadOnlyByteBuffer();
+      return readState(table, offset).getData().asReadOnlyByteBuffer();
     } catch (IOException reportedByTheMember) {
       return ByteBuffer.allocate(0);
     }
@@ -97,7 +142,7 @@ final class WalGroupService implements AutoCloseable {
   WalReply follow(int table, long offset) {
     return waiters.poll(table, () -> {
       try {
-        return member.isLeader() ? member.machine().read(table, offset) : notLeader();
+        return servesReads() ? readState(table, offset) : notLeader();
       } catch (IOException error) {
         return unavailable("it cannot read its records");
       }
@@ -105,13 +150,16 @@ final class WalGroupService implements AutoCloseable {
   }
 
   WalReply backlog() {
-    return member.isLeader()
+    return servesReads()
         ? annotate(
             WalReply.newBuilder().setStatus(Status.OK).addAllExtents(member.machine().backlog()).build())
         : notLeader();
   }
 
   private WalReply notLeader() {
+    if (sole != null && budget.isDiskFull()) {
+      return annotate(unavailable(DISK_FULL));
+    }
     return annotate(unavailable(member.isJoining() ? "it has no complete log and waits to join" : ""));
   }
 
@@ -157,6 +205,13 @@ final class WalGroupService implements AutoCloseable {
 
   boolean isDiskLow() { return budget.isDiskLow(); }
 
+  boolean isDiskFull() { return budget.isDiskFull(); }
+
+  /** Has the writers refuse all writes, until the next {@link #refresh}. */
+  void stopWriters() {
+    budget = budget.withFreeBytes(0);
+  }
+
   private String error() {
     String stall = member.stall();
     if (!stall.isEmpty()) {
@@ -171,6 +226,9 @@ final class WalGroupService implements AutoCloseable {
 
   @Override
   public void close() {
+    if (sole != null) {
+      sole.close();
+    }
     commits.close();
   }
 }

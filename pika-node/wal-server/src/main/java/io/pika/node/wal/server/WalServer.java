@@ -2,6 +2,7 @@ package io.pika.node.wal.server;
 
 import io.grpc.BindableService;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.pika.core.disk.DiskReserve;
 import io.pika.core.journal.DirectoryDisk;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.HeartbeatRequest;
@@ -29,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.ratis.util.ExitUtils;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,9 +57,16 @@ public final class WalServer implements Role {
    * @param self this node's id
    * @param directory marker files are written beside it
    * @param raftAddress where to listen; other members find it through the topology
+   * @param reserve null unless this is a standalone server, whose groups can never have another member
    */
   public record Options(int self, Path directory, InetSocketAddress raftAddress, Topology topology,
-      Credentials credentials, long tableLimitBytes) {}
+      Credentials credentials, long tableLimitBytes, @Nullable DiskReserve reserve) {
+    /** For a node of a cluster. */
+    public Options(int self, Path directory, InetSocketAddress raftAddress, Topology topology,
+        Credentials credentials, long tableLimitBytes) {
+      this(self, directory, raftAddress, topology, credentials, tableLimitBytes, null);
+    }
+  }
 
   private WalServer(Options options, GroupSupervisor.Intervals intervals) throws IOException {
     this.options = options;
@@ -117,6 +126,17 @@ public final class WalServer implements Role {
       @Override
       public CompletableFuture<WalReply> execute(WalExecuteRequest request) {
         return calls.execute(request);
+      }
+
+      @Override
+      public boolean isDiskFull() {
+        for (GroupSupervisor group : groups.values()) {
+          WalGroupService service = group.service();
+          if (service != null && service.isDiskFull()) {
+            return true;
+          }
+        }
+        return false;
       }
     };
   }

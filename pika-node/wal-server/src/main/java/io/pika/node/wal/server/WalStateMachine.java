@@ -1,6 +1,7 @@
 package io.pika.node.wal.server;
 
 import io.pika.core.model.WalGroup;
+import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalEntry;
 import io.pika.core.rpc.WalExtent;
 import io.pika.core.rpc.WalIdRange;
@@ -113,6 +114,15 @@ final class WalStateMachine extends HostedStateMachine {
 
   synchronized WalReply read(int table, long offset) throws IOException {
     checkUsable();
+    return readEvenIfFailed(table, offset);
+  }
+
+  /** Also answers after a failure, from what was applied before it. */
+  synchronized WalReply query(WalCommand command) throws IOException {
+    return state.query(command);
+  }
+
+  synchronized WalReply readEvenIfFailed(int table, long offset) throws IOException {
     try {
       return state.read(table, offset);
     } catch (IOException error) {

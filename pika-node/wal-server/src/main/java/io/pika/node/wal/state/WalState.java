@@ -102,7 +102,23 @@ public final class WalState {
         .allMatch(end -> end.getSlot() >= 0 && end.getSlot() < Table.MAX_SLOTS && end.getIndex() > 0);
   }
 
-  /** One reply per command. After an exception the state is undefined and must be rebuilt from a snapshot. */
+  /** Whether a command changes nothing. An empty append only checks the writer's fence. */
+  public static boolean isQuery(WalCommand command) {
+    return command.hasExtent() || (command.hasAppend() && command.getAppend().isEmpty());
+  }
+
+  /** Answers a {@linkplain #isQuery query} outside the log. */
+  public WalReply query(WalCommand command) throws IOException {
+    if (!isQuery(command)) {
+      throw new IllegalArgumentException(command.getOperationCase() + " must go through the log");
+    }
+    return apply(command);
+  }
+
+  /**
+   * One reply per command. After an exception the state must be rebuilt from a snapshot. If a write failed, it can still be queried and
+   * read, because a log's end moves only after its bytes are written.
+   */
   public List<WalReply> apply(WalEntry entry) throws IOException {
     List<WalReply> replies = new ArrayList<>(entry.getCommandsCount());
     for (WalCommand command : entry.getCommandsList()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.pika.core.disk.DiskReserve;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.WalGroup;
@@ -118,7 +119,7 @@ class DiskFaultsTest {
         RaftTransport transport = new RaftTransport(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), cluster.topology, WalCluster.PLAIN)) {
       RaftMember member = new RaftMember(new MemberDirectory(root.resolve("wal"), 1, MemberId.founder(1)),
-          List.of(1), transport);
+          List.of(1), transport, DiskReserve.NONE);
       eventually(() -> assertThat(member.isLeader()).isTrue());
       FutureTask<Boolean> closed = new FutureTask<>(() -> {
         member.close();

@@ -7,6 +7,7 @@ import io.pika.core.rpc.TableBacklog;
 import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalFragment;
 import io.pika.node.fairness.Share;
+import io.pika.node.wal.Wal;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -55,6 +56,7 @@ class SpaceBudgetTest {
         WalCommand.newBuilder().setFragment(WalFragment.newBuilder().setTotalBytes(512 << 20)).build()))
         .isFalse();
     SpaceBudget full = new SpaceBudget(100, 0, Map.of(), 1 << 20);
+    assertThat(full.limitBytes(QUIET)).isEqualTo(Wal.Extent.DISK_FULL);
     assertThat(full.admits(append)).isFalse();
     assertThat(full.admits(WalCommand.newBuilder().setTrim(1).build())).isTrue();
     assertThat(full.admits(WalCommand.newBuilder().setAppend(ByteString.EMPTY).build())).isTrue();

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
+import io.pika.core.disk.DiskReserve;
 import io.pika.core.grpc.RefusalCounters;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.FeatureLevel;
@@ -40,6 +41,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** WAL servers in this JVM, with group 1 founded by nodes 1 to 3 by default. Every start uses new ports, behind proxies that can stall. */
@@ -95,12 +97,21 @@ final class WalCluster implements AutoCloseable {
     announce(startUnannounced(id, own));
   }
 
+  void startStandalone(DiskReserve reserve) throws IOException {
+    announce(startUnannounced(1, credentials, reserve));
+  }
+
   /** The others still have its previous address. */
   NodeInfo startUnannounced(int id, Credentials own) throws IOException {
+    return startUnannounced(id, own, null);
+  }
+
+  private NodeInfo startUnannounced(int id, Credentials own, @Nullable DiskReserve reserve)
+      throws IOException {
     InetAddress host = InetAddress.getLoopbackAddress();
     int raftPort = FreePort.any();
     WalServer server = WalServer.start(new WalServer.Options(id, directory(id),
-        new InetSocketAddress(host, raftPort), topology, own, LIMIT_BYTES),
+        new InetSocketAddress(host, raftPort), topology, own, LIMIT_BYTES, reserve),
         new GroupSupervisor.Intervals(Duration.ofMillis(100), snapshotInterval));
     ServiceRules rules = new ServiceRules(own.secret(), "test", topology, new RefusalCounters());
     ServiceServer service = new ServiceServer(new InetSocketAddress(host, 0), own.tls(), rules,
