@@ -36,6 +36,11 @@ final class CommitQueue {
   private static final long MIN_WAL_RATE = 5 << 10;
   static final Reply.Err ABORTED = Reply
       .error("IOERR the table has left its compute node; the outcome of a write is unknown");
+  static final Reply.Err DISK_FULL = Reply.error(
+      "WALFULL the WAL's disk is full; writes resume when space is freed on it. Nothing was changed");
+  private static final Reply.Err DISK_LOW = Reply.error("WALFULL the WAL's disk is almost full, so only"
+      + " deletes are accepted; free space on it, drop a table, or delete keys and shorten the table's"
+      + " retention. Nothing was changed");
   private static final Reply.Err BEHIND = Reply
       .error("TRYAGAIN too many writes are waiting for the WAL; nothing was changed");
 
@@ -117,11 +122,21 @@ final class CommitQueue {
 
   /** Null if a write may begin. */
   Reply.@Nullable Err writeRefusal() {
+    return refusal(full);
+  }
+
+  /** Null if a write that only deletes may begin. Past the table's own limit it may not, because it would free nothing. */
+  Reply.@Nullable Err deleteRefusal() {
+    Reply.Err noSpace = full;
+    return refusal(DISK_LOW.equals(noSpace) ? null : noSpace);
+  }
+
+  private Reply.@Nullable Err refusal(Reply.@Nullable Err noSpace) {
     String cause = outage;
     if (cause != null) {
       return Reply.error("CLUSTERDOWN " + wording.apply(cause) + "; nothing was changed");
     }
-    return full == null && uncommittedBytes.getAsLong() > maxUncommittedBytes ? BEHIND : full;
+    return noSpace == null && uncommittedBytes.getAsLong() > maxUncommittedBytes ? BEHIND : noSpace;
   }
 
   void whenCommitted(long position, Followers.Kept then) {
@@ -160,9 +175,8 @@ final class CommitQueue {
   }
 
   private static Reply.Err walFull(Wal.Extent extent) {
-    if (extent.limitBytes() == 0) {
-      return Reply.error("WALFULL the WAL's disk is almost full; free space on the WAL servers,"
-          + " and check that the object store takes their data. Nothing was changed");
+    if (extent.limitBytes() <= Wal.Extent.DISK_LOW) {
+      return extent.limitBytes() == Wal.Extent.DISK_LOW ? DISK_LOW : DISK_FULL;
     }
     return Reply.error("WALFULL " + extent.retainedBytes()
         + " bytes of this table's WAL are waiting for upload to the object store (limit "

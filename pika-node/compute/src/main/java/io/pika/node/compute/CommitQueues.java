@@ -38,6 +38,7 @@ public final class CommitQueues implements Followers {
   private final TimeoutClock clock;
   private final Duration timeout;
   private volatile BooleanSupplier readOnly = () -> false;
+  private volatile BooleanSupplier diskFull = () -> false;
 
   /** Replies that wait for longer than the timeout are replaced by an error. */
   public CommitQueues(LongSupplier nanoTime, Duration timeout) {
@@ -57,6 +58,11 @@ public final class CommitQueues implements Followers {
   public void follow(Topology topology) {
     readOnly = () -> topology.config().role().isReadOnly();
     known = topology::table;
+  }
+
+  /** Refuses all writes while the WAL is known to have no room. A write that it cannot commit would hold up the table's reads. */
+  public void refuseWritesWhile(BooleanSupplier isDiskFull) {
+    diskFull = isDiskFull;
   }
 
   TimeoutClock clock() {
@@ -100,11 +106,23 @@ public final class CommitQueues implements Followers {
 
   @Override
   public Reply.@Nullable Err tooFew(int table, int slot) {
+    Reply.Err refusal = refusalOfAllTables();
     Latest latest = tables.get(table);
+    return refusal != null || latest == null ? refusal : latest.queue.writeRefusal();
+  }
+
+  @Override
+  public Reply.@Nullable Err deleteRefusal(int table, int slot, Reply.Err ofWrites) {
+    Reply.Err refusal = refusalOfAllTables();
+    Latest latest = tables.get(table);
+    return refusal != null || latest == null ? refusal : latest.queue.deleteRefusal();
+  }
+
+  private Reply.@Nullable Err refusalOfAllTables() {
     if (readOnly.getAsBoolean()) {
       return READ_ONLY;
     }
-    return latest == null ? null : latest.queue.writeRefusal();
+    return diskFull.getAsBoolean() ? CommitQueue.DISK_FULL : null;
   }
 
   @Override

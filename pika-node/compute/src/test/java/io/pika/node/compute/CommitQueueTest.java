@@ -139,6 +139,19 @@ class CommitQueueTest {
   }
 
   @Test
+  void deletesAreAcceptedOnlyWhereTheyCanFreeSpace() {
+    queue.commit(0, now, new Wal.Extent(1, 0, 0, Wal.Extent.DISK_LOW));
+    assertThat(queue.writeRefusal()).asString().contains("WALFULL", "only deletes");
+    assertThat(queue.deleteRefusal()).isNull();
+
+    queue.commit(0, now, new Wal.Extent(1, 0, 0, Wal.Extent.DISK_FULL));
+    assertThat(queue.deleteRefusal()).asString().contains("WALFULL", "disk is full");
+
+    queue.commit(0, now, new Wal.Extent(1, 0, 1000, 1000));
+    assertThat(queue.deleteRefusal()).asString().contains("WALFULL", "object store");
+  }
+
+  @Test
   void uncommittedWritesAreBounded() {
     logEnd = CommitQueue.MAX_UNCOMMITTED_BYTES + 1;
     assertThat(queue.writeRefusal()).asString().contains("TRYAGAIN");

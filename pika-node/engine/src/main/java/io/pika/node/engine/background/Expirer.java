@@ -1,5 +1,6 @@
 package io.pika.node.engine.background;
 
+import io.pika.node.engine.executor.Deletes;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.spi.NotLeaderException;
 import io.pika.node.engine.task.Slot;
@@ -207,10 +208,11 @@ public final class Expirer implements AutoCloseable {
     }
     Optional<Integer> deleted = Optional.of(0);
     try {
-      deleted = executor.oneSlot().runOrDefer(slot.table(), slot.slot(), epoch, this::expireDue, () -> {
-        deferred.remove(key);
-        expired.add(expire(slot));
-      });
+      deleted = executor.oneSlot().runOrDefer(slot.table(), slot.slot(), epoch, Deletes.of(this::expireDue),
+          () -> {
+            deferred.remove(key);
+            expired.add(expire(slot));
+          });
       return deleted.orElse(0);
     } finally {
       if (deleted.isPresent()) {

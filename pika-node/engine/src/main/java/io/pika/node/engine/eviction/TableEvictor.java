@@ -1,6 +1,7 @@
 package io.pika.node.engine.eviction;
 
 import io.pika.core.model.EvictionPolicy;
+import io.pika.node.engine.executor.Deletes;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.spi.NotLeaderException;
 import io.pika.node.store.InternalKeys;
@@ -244,7 +245,7 @@ final class TableEvictor implements KeyAccesses {
             || sketch.score(victim.hash(), nowMs) <= victim.score())
         .toList();
     int evicted = executor.oneSlot().run(table, slot, executor.leadership().epoch(table, slot),
-        (batch, keys) -> {
+        Deletes.of((batch, keys) -> {
           int deleted = 0;
           for (Candidates.Candidate victim : unused.subList(0,
               new InternalKeys(batch, table, slot).deletesPerRecord(unused.size()))) {
@@ -256,7 +257,7 @@ final class TableEvictor implements KeyAccesses {
             }
           }
           return deleted;
-        });
+        }));
     node.countEvicted(table, slot, evicted);
     compactIfDue((long) (evicted * sweep.meanBytes()), nowMs);
   }

@@ -266,6 +266,9 @@ final class Execution {
       return null;
     }
     Reply.Err tooFew = followers.tooFew(task.table(), task.slot());
+    if (tooFew != null && Deletes.isDelete(task)) {
+      tooFew = followers.deleteRefusal(task.table(), task.slot(), tooFew);
+    }
     return tooFew == null ? null : SlotExecutor.refusal(task, tooFew);
   }
 

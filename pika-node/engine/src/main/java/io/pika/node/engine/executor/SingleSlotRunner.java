@@ -84,10 +84,11 @@ public final class SingleSlotRunner {
   }
 
   private <T> SlotWork<T> unlessLocked(long epoch, SlotWork<T> work) {
-    return (batch, keys) -> {
+    SlotWork<T> checked = (batch, keys) -> {
       locks.requireUnlocked(batch, keys.table(), keys.slot(), epoch);
       return work.run(batch, keys);
     };
+    return Deletes.isDelete(work) ? Deletes.of(checked) : checked;
   }
 
   /** Waits for the transactions that are prepared in these slots, since their clients may already have a reply. Throws as {@link #run} does. */
@@ -294,6 +295,9 @@ public final class SingleSlotRunner {
     try {
       T result = work.run(batch, keys);
       Reply.Err tooFew = batch.end() ? followers.tooFew(table, slot) : null;
+      if (tooFew != null && Deletes.isDelete(work)) {
+        tooFew = followers.deleteRefusal(table, slot, tooFew);
+      }
       if (tooFew != null) {
         throw new RefusalException(tooFew);
       }

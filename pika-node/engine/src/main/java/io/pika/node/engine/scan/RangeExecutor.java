@@ -1,5 +1,6 @@
 package io.pika.node.engine.scan;
 
+import io.pika.node.engine.executor.Deletes;
 import io.pika.node.engine.executor.SingleSlotRunner;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.replay.TaggedRun;
@@ -197,7 +198,7 @@ public final class RangeExecutor {
   }
 
   private ScanPage deletePage(RangeTask task, int slot, byte @Nullable [] after, KeyFilter filter) {
-    return executor.oneSlot().run(task.table(), slot, task.epoch(), (batch, keys) -> {
+    return executor.oneSlot().run(task.table(), slot, task.epoch(), Deletes.of((batch, keys) -> {
       ScanPage page = keys.scan(after, filter,
           new InternalKeys(batch, task.table(), slot).deletesPerRecord(PAGE_KEYS));
       CacheMissException.forEach(page.keys(), key -> {
@@ -205,7 +206,7 @@ public final class RangeExecutor {
         keys.announce('g', "del", key);
       });
       return page;
-    });
+    }));
   }
 
   /** Deletes all keys; replies OK, or {@link PartlyDone}. */
@@ -213,10 +214,10 @@ public final class RangeExecutor {
     executor.replies().fence(task, executor.store().batch().nowMs());
     change(task, slots -> Reply.OK, (slot, cleared) -> {
       requireWrites();
-      executor.oneSlot().run(task.table(), slot, task.epoch(), (batch, keys) -> {
+      executor.oneSlot().run(task.table(), slot, task.epoch(), Deletes.of((batch, keys) -> {
         clearOnce(task, batch, keys);
         return true;
-      });
+      }));
       cleared.accept(1);
     });
   }

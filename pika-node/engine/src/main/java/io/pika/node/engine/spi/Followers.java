@@ -69,6 +69,11 @@ public interface Followers {
   /** Why no write may begin in a slot that is led here: its table asks for more followers than there are. Null: it may. */
   Reply.@Nullable Err tooFew(int table, int slot);
 
+  /** Why a write that only deletes may not begin either, after {@link #tooFew} has refused it. Null: it may, because it frees space. */
+  default Reply.@Nullable Err deleteRefusal(int table, int slot, Reply.Err ofWrites) {
+    return ofWrites;
+  }
+
   /** Whether {@link #tooFew} would certainly admit a write. It counts no refusal. */
   default boolean isWritable(int table, int slot) {
     return tooFew(table, slot) == null;
