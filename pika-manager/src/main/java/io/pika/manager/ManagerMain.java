@@ -1,6 +1,7 @@
 package io.pika.manager;
 
 import io.pika.core.disk.DiskProbe;
+import io.pika.core.disk.DiskReserve;
 import io.pika.core.disk.LogOutput;
 import io.pika.core.encryption.KeyException;
 import io.pika.core.encryption.MasterKeys;
@@ -101,8 +102,10 @@ public final class ManagerMain {
    * @param end stops the manager, which also counts it down when it has to stop
    * @param admitting called once the manager leads and admits nodes
    * @param serving called once it also serves the REST API
+   * @param reserve lets it store changes, such as a wake or a drop, on a full disk
    */
-  public record Host(RpcTransport transport, CountDownLatch end, Runnable admitting, Runnable serving) {}
+  public record Host(RpcTransport transport, CountDownLatch end, Runnable admitting, Runnable serving,
+      DiskReserve reserve) {}
 
   /** Until the process is asked to end; gives its exit code. */
   private static int run(Settings settings, AdminToken.When newToken) {
@@ -117,7 +120,7 @@ public final class ManagerMain {
       awaitQuietly(ended);
     }));
     try {
-      return run(settings, newToken, new Host(RpcTransport.TCP, end, () -> {}, () -> {}));
+      return run(settings, newToken, new Host(RpcTransport.TCP, end, () -> {}, () -> {}, DiskReserve.NONE));
     } finally {
       ended.countDown();
     }
@@ -167,7 +170,7 @@ public final class ManagerMain {
     CountDownLatch end = host.end;
     DirectoryDisk disk = DirectoryDisk.at(settings.get(ManagerSettings.DIR));
     boolean alone = settings.get(ManagerSettings.STORE) == MetadataStores.Kind.EMBEDDED;
-    try (MetadataStore store = store(settings, disk, log);
+    try (MetadataStore store = store(settings, disk.using(host.reserve), log);
         Provisioner provisioner = provisioner(settings);
         Leader leader = leader(settings, store, provisioner, host, why -> {
           fatal.set(why);

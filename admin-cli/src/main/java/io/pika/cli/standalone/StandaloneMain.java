@@ -1,6 +1,7 @@
 package io.pika.cli.standalone;
 
 import io.pika.cli.local.ClusterDir;
+import io.pika.core.disk.DiskReserve;
 import io.pika.core.disk.LogOutput;
 import io.pika.core.grpc.ComputeTicket;
 import io.pika.core.net.NewAddresses;
@@ -11,6 +12,7 @@ import io.pika.core.text.SecretText;
 import io.pika.manager.ManagerMain;
 import io.pika.node.ColocatedNode;
 import io.pika.node.Colocation;
+import io.pika.node.ExitCode;
 import io.pika.node.server.stats.NodeVersion;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,19 +26,28 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The standalone server's process. It starts the manager, then one node with the gateway, WAL and storage roles, and then a compute node,
- * which it replaces whenever that ends. They are the classes of a cluster, connected without sockets.
+ * and starts each again if it fails. They are the classes of a cluster, connected without sockets.
  */
 public final class StandaloneMain {
   private static final Logger LOG = LoggerFactory.getLogger(StandaloneMain.class);
   private static final int FAILED = 1;
   private static final int WRONG_SETTINGS = 2;
+  /** For its ticket and its directories. */
+  private static final long COMPUTE_START_BYTES = 256 << 10;
 
   private final StandaloneSettings settings;
   /** The exit code, once the process has to end. */
   private final CompletableFuture<Integer> end = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> admitting = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> serving = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> nodesStopped = new CompletableFuture<>();
+  private final Supervisor compute = new Supervisor("the compute node");
+  /** Lasts as long as the process. */
+  private final DiskReserve reserve;
 
   private StandaloneMain(StandaloneSettings settings) {
     this.settings = settings;
+    this.reserve = new DiskReserve(settings.dir().root());
   }
 
   public static void main(String[] arguments) {
@@ -80,45 +91,75 @@ public final class StandaloneMain {
 
   private int serve(Settings node) throws SettingsException, IOException, InterruptedException {
     Settings ofManager = settings.manager();
-    Colocation colocation = Colocation.inOneProcess();
-    CountDownLatch stopManager = new CountDownLatch(1);
-    CompletableFuture<Boolean> admitting = new CompletableFuture<>();
-    CompletableFuture<Boolean> serving = new CompletableFuture<>();
-    Thread manager = Thread.ofPlatform().name("manager").start(() -> end
-        .complete(ManagerMain.runColocated(ofManager,
-            new ManagerMain.Host(colocation.rpc(), stopManager, () -> admitting.complete(true),
-                () -> serving.complete(true)))));
+    Colocation colocation = Colocation.inOneProcess(reserve);
+    Thread manager = Thread.ofPlatform().name("manager").start(() -> superviseManager(ofManager, colocation));
     try {
       CompletableFuture.anyOf(admitting, end).join();
-      if (!end.isDone()) {
-        try (ColocatedNode first = ColocatedNode.start(node, colocation, end::complete)) {
-          CompletableFuture.anyOf(serving, end).join();
-          while (!end.isDone()) {
-            runCompute(colocation, first);
-          }
-        }
-      }
+      new Supervisor("the node with the gateway, the WAL and storage").runUntil(end,
+          started -> runNode(node, colocation, started));
       return end.join();
     } finally {
-      stopManager.countDown();
+      nodesStopped.complete(true);
       manager.join();
     }
   }
 
+  private void superviseManager(Settings ofManager, Colocation colocation) {
+    try {
+      new Supervisor("the manager").runUntil(CompletableFuture.anyOf(end, nodesStopped),
+          started -> runManager(ofManager, colocation, started));
+    } catch (SettingsException | IOException | InterruptedException | RuntimeException | Error failure) {
+      LOG.error("the manager failed", failure);
+      end.complete(FAILED);
+    }
+  }
+
+  /** A restart that the operator has asked for ends the process, so that it loads a new release. */
+  private void runManager(Settings ofManager, Colocation colocation, Runnable started) throws IOException {
+    CountDownLatch stop = new CountDownLatch(1);
+    var _ = nodesStopped.thenRun(stop::countDown);
+    int exitCode = ManagerMain.runColocated(ofManager,
+        new ManagerMain.Host(colocation.rpc(), stop, () -> admitting.complete(true), () -> {
+          started.run();
+          serving.complete(true);
+        }, reserve));
+    if (exitCode != ExitCode.OK && exitCode != ExitCode.RESTART && serving.isDone()) {
+      throw new IOException("it stopped with code " + exitCode);
+    }
+    end.complete(exitCode);
+  }
+
+  /** The compute node calls this one directly, so it is replaced with it. */
+  private void runNode(Settings node, Colocation colocation, Runnable started)
+      throws SettingsException, IOException, InterruptedException {
+    CompletableFuture<Integer> failed = new CompletableFuture<>();
+    try (ColocatedNode first = ColocatedNode.start(node, colocation,
+        exitCode -> (exitCode == ExitCode.FAILED ? failed : end).complete(exitCode))) {
+      CompletableFuture<?> stop = CompletableFuture.anyOf(failed, end);
+      CompletableFuture.anyOf(serving, stop).join();
+      compute.runUntil(stop, computeStarted -> runCompute(colocation, stop, () -> {
+        computeStarted.run();
+        started.run();
+        // The compute node has just reached the WAL, so there is a leader to report.
+        first.heartbeatNow();
+      }));
+    }
+  }
+
   /** A ticket admits one node, so each gets a new one. */
-  private void runCompute(Colocation colocation, ColocatedNode first)
+  private void runCompute(Colocation colocation, CompletableFuture<?> stop, Runnable started)
       throws SettingsException, IOException, InterruptedException {
     Path ticket = settings.dir().root().resolve("run").resolve("compute.ticket");
     Files.deleteIfExists(ticket);
+    boolean _ = reserve.makeRoom(COMPUTE_START_BYTES);
     ClusterDir.writePrivate(ticket,
         ComputeTicket.issue(SecretText.read(settings.dir().secret()), System.currentTimeMillis()));
     CompletableFuture<Integer> ended = new CompletableFuture<>();
     try (ColocatedNode _ = ColocatedNode.start(settings.compute(ticket), colocation, ended::complete)) {
       Files.delete(ticket);
-      // The compute node has just reached the WAL, so there is a leader to report.
-      first.heartbeatNow();
+      started.run();
       LOG.info("the standalone server is ready; the console's token is in {}", settings.dir().adminToken());
-      CompletableFuture.anyOf(ended, end).join();
+      CompletableFuture.anyOf(ended, stop).join();
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.pika.node;
 
 import io.netty.channel.EventLoopGroup;
+import io.pika.core.disk.DiskReserve;
 import io.pika.core.grpc.RpcTransport;
 import io.pika.node.wal.LocalMembers;
 import io.pika.node.wal.server.WalServer;
@@ -9,21 +10,23 @@ import org.jspecify.annotations.Nullable;
 
 /** How a node reaches the other roles: over the network, or inside a standalone server, where they all run in one process. */
 public final class Colocation {
-  static final Colocation NONE = new Colocation(RpcTransport.TCP, null);
+  static final Colocation NONE = new Colocation(RpcTransport.TCP, null, null);
 
   private final RpcTransport rpc;
   private final @Nullable EventLoopGroup peerLoops;
+  private final @Nullable DiskReserve reserve;
   private volatile LocalMembers wal = LocalMembers.NONE;
 
-  private Colocation(RpcTransport rpc, @Nullable EventLoopGroup peerLoops) {
+  private Colocation(RpcTransport rpc, @Nullable EventLoopGroup peerLoops, @Nullable DiskReserve reserve) {
     this.rpc = rpc;
+    this.reserve = reserve;
     this.peerLoops = peerLoops;
   }
 
   /** For all nodes of one standalone server. The node with the WAL role must start first. */
-  public static Colocation inOneProcess() {
+  public static Colocation inOneProcess(DiskReserve reserve) {
     return new Colocation(RpcTransport.inProcess(),
-        PeerTransport.startInProcess(NodeMain.defaultLoops(), "peer-loop"));
+        PeerTransport.startInProcess(NodeMain.defaultLoops(), "peer-loop"), reserve);
   }
 
   public RpcTransport rpc() {
@@ -33,6 +36,12 @@ public final class Colocation {
   @Nullable
   EventLoopGroup peerLoops() {
     return peerLoops;
+  }
+
+  /** Null in a cluster. */
+  @Nullable
+  DiskReserve reserve() {
+    return reserve;
   }
 
   /** The members that a node's WAL server offers to the roles of this process. */

@@ -49,6 +49,7 @@ import io.pika.node.service.ServiceServer;
 import io.pika.node.service.StreamService;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.settings.RoleList;
+import io.pika.node.storage.cache.DiskCache;
 import io.pika.node.storage.client.ReadClient;
 import io.pika.node.storage.keys.StorageKeys;
 import io.pika.node.storage.server.HistoryService;
@@ -302,6 +303,7 @@ final class Roles implements AutoCloseable {
     SlotExecutor executor = node.engine().executor().orElseThrow();
     CommitPath path = commitPath();
     path.commits().follow(node.topology());
+    path.commits().refuseWritesWhile(colocation.wal()::isDiskFull);
     // Shorter than the gateway's timeout, so that the client gets the error that names the cause.
     ReadClient storage = new ReadClient(node.topology(), channels,
         settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(3).dividedBy(5), TimeoutClock.system());
@@ -355,7 +357,7 @@ final class Roles implements AutoCloseable {
     if (profile.roles().contains(NodeRole.WAL)) {
       WalServer server = WalServer.start(new WalServer.Options(self.nodeId(), directory.resolve("wal"),
           new InetSocketAddress(host, profile.raftPort()), node.topology(), node.credentials(),
-          settings.get(NodeSettings.WAL_TABLE_LIMIT)));
+          settings.get(NodeSettings.WAL_TABLE_LIMIT), colocation.reserve()));
       add(server);
       node.control().onWalTransfers(server::requestTransfers);
       streams = server.appendStreams(rules);
@@ -369,7 +371,8 @@ final class Roles implements AutoCloseable {
               uploadIntervals(),
               settings.get(NodeSettings.STORAGE_CACHE), storageKeys(node, store),
               new HistoryLimit(settings.get(NodeSettings.HISTORY_RATIO),
-                  settings.get(NodeSettings.HISTORY_ALLOWANCE))),
+                  settings.get(NodeSettings.HISTORY_ALLOWANCE)),
+              cachePlacement()),
               node.server().meters(), node.admission()));
     }
     InetSocketAddress address = new InetSocketAddress(host, profile.servicePort());
@@ -380,6 +383,12 @@ final class Roles implements AutoCloseable {
       throw NodeMain.cannotListen(NodeSettings.SERVICE_PORT.name(), address, taken);
     }
     node.control().reporting(heartbeat -> services.forEach(role -> role.report(heartbeat)));
+  }
+
+  private DiskCache.Placement cachePlacement() {
+    return colocation.rpc().isInProcess() && !settings.get(NodeSettings.OBJECT_STORE).startsWith("s3://")
+        ? DiskCache.Placement.BESIDE_STORE
+        : DiskCache.Placement.APART;
   }
 
   /** An operator who has set only upload-interval has chosen it for all writes. */
