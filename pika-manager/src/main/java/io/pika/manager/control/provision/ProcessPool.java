@@ -47,7 +47,7 @@ final class ProcessPool {
    * @param launchedAtMs wall clock, just before the program began
    */
   private record Running(ProcessHandle handle, @Nullable Process child, long launchedAtMs) {
-    boolean isAlive() { return child == null ? handle.isAlive() : child.isAlive(); }
+    boolean isAlive() { return child == null ? LocalProcess.isRunning(handle) : child.isAlive(); }
   }
 
   private final ProcessDirectory directory;
