@@ -1,6 +1,7 @@
 package io.pika.node;
 
 import io.pika.core.settings.Settings;
+import io.pika.node.settings.NodeSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -8,9 +9,11 @@ import java.util.function.IntConsumer;
 /** A node inside a standalone server. */
 public final class ColocatedNode implements AutoCloseable {
   private final NodeMain node;
+  private final Runnable onClose;
 
-  private ColocatedNode(NodeMain node) {
+  private ColocatedNode(NodeMain node, Runnable onClose) {
     this.node = node;
+    this.onClose = onClose;
   }
 
   /** Sets up the log of the whole process by a node's settings. */
@@ -29,7 +32,11 @@ public final class ColocatedNode implements AutoCloseable {
     NodeMain node = new NodeMain(colocation);
     try {
       node.start(settings, List.of(), end);
-      return new ColocatedNode(node);
+      if (!settings.get(NodeSettings.ROLES).equals("compute")) {
+        return new ColocatedNode(node, () -> {});
+      }
+      colocation.setComputeRuns(true);
+      return new ColocatedNode(node, () -> colocation.setComputeRuns(false));
     } catch (StartException refused) {
       node.close();
       throw new IOException(refused.getMessage(), refused);
@@ -47,6 +54,7 @@ public final class ColocatedNode implements AutoCloseable {
   /** Hands nothing over, because there is no other node. What was acknowledged is in the WAL. */
   @Override
   public void close() {
+    onClose.run();
     node.close();
   }
 }

@@ -6,6 +6,7 @@ import io.pika.core.grpc.RpcTransport;
 import io.pika.node.wal.LocalMembers;
 import io.pika.node.wal.server.WalServer;
 import io.pika.proxy.peer.PeerTransport;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** How a node reaches the other roles: over the network, or inside a standalone server, where they all run in one process. */
@@ -16,6 +17,7 @@ public final class Colocation {
   private final @Nullable EventLoopGroup peerLoops;
   private final @Nullable DiskReserve reserve;
   private volatile LocalMembers wal = LocalMembers.NONE;
+  private volatile boolean computeRuns;
 
   private Colocation(RpcTransport rpc, @Nullable EventLoopGroup peerLoops, @Nullable DiskReserve reserve) {
     this.rpc = rpc;
@@ -51,6 +53,13 @@ public final class Colocation {
     }
     wal = server.onlyMembers();
     return wal;
+  }
+
+  void setComputeRuns(boolean runs) { computeRuns = runs; }
+
+  /** A standalone server serves no table without its compute node. */
+  Optional<String> readinessBlocker() {
+    return !rpc.isInProcess() || computeRuns ? Optional.empty() : Optional.of("the compute node to start");
   }
 
   LocalMembers wal() {

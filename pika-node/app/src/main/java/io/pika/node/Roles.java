@@ -96,6 +96,7 @@ final class Roles implements AutoCloseable {
   private final @Nullable ObjectStore objects;
   private final PasswordWarmUp passwordWarmUp = new PasswordWarmUp();
   private @Nullable GuardedObjectStore guarded;
+  private volatile Supplier<Optional<String>> storeBlocker = Optional::empty;
   private @Nullable CommitPath commitPath;
 
   /** What replaces the leadership and the followers of classic tables on a compute node. */
@@ -213,7 +214,7 @@ final class Roles implements AutoCloseable {
   }
 
   /** The storage server starts first, and shares its guard with the backup service. */
-  private ObjectStore guard(Node node, ObjectStore store, GuardedObjectStore.Witness witness) {
+  private GuardedObjectStore guard(Node node, ObjectStore store, GuardedObjectStore.Witness witness) {
     if (guarded == null) {
       guarded = new GuardedObjectStore(store, node.identity().clusterId(), node.topology(), witness);
     }
@@ -364,7 +365,9 @@ final class Roles implements AutoCloseable {
       members = colocation.publish(server);
     }
     if (objects != null && profile.roles().contains(NodeRole.STORAGE)) {
-      ObjectStore store = guard(node, objects, new UploadWitness(node.topology(), wal::group));
+      GuardedObjectStore store = guard(node, objects, new UploadWitness(node.topology(), wal::group));
+      store.health().onFirstCheck(node.control()::heartbeatNow);
+      storeBlocker = () -> store.health().readinessBlocker(node.topology());
       add(StorageServer
           .start(new StorageServer.Options(self.nodeId(), self.clusterId(), directory.resolve("storage"),
               node.topology(), wal.readingFrom(members)::group, store,
@@ -416,7 +419,8 @@ final class Roles implements AutoCloseable {
   }
 
   Optional<String> readinessBlocker() {
-    return passwordWarmUp.readinessBlocker().or(() -> walServer().flatMap(WalServer::readinessBlocker));
+    return passwordWarmUp.readinessBlocker().or(() -> walServer().flatMap(WalServer::readinessBlocker))
+        .or(storeBlocker).or(colocation::readinessBlocker);
   }
 
   private Optional<WalServer> walServer() {

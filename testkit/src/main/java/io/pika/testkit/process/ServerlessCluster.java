@@ -108,6 +108,9 @@ public final class ServerlessCluster implements AutoCloseable {
       servers.forEach(node -> node.awaitReady(Member.START));
       await("the compute nodes are ready", () -> nodes(NodeRole.COMPUTE).stream().allMatch(Member::isReady));
       awaitHealthyWal();
+      await("the storage servers have checked the object store", () -> status().path("storage").valueStream()
+          .noneMatch(server -> server.get("state").asString().equals("alive")
+              && server.get("objectStore").asString().isEmpty()));
       return this;
     } catch (RuntimeException failure) {
       failure.addSuppressed(new IllegalStateException(processes.logs()));

@@ -50,6 +50,7 @@ public final class GuardedObjectStore implements ObjectStore {
   private final Topology topology;
   private final Witness witness;
   private final List<Observer> observers = new CopyOnWriteArrayList<>();
+  private final StoreHealth health = new StoreHealth();
   /** The store id whose marker the bucket has shown since the last failure; empty if there is none. */
   private volatile String verifiedId = "";
   /** The following fields apply while the cluster has no marker. */
@@ -64,6 +65,11 @@ public final class GuardedObjectStore implements ObjectStore {
     this.clusterId = clusterId;
     this.topology = topology;
     this.witness = witness;
+  }
+
+  /** Kept current by the storage server that uses this store, if there is one. */
+  public StoreHealth health() {
+    return health;
   }
 
   public void observe(Observer observer) {

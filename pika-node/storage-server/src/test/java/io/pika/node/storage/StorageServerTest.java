@@ -35,6 +35,7 @@ import io.pika.core.topology.TopologyChange;
 import io.pika.node.encryption.KeySource;
 import io.pika.node.log.LogRecord;
 import io.pika.node.log.position.SlotSummary;
+import io.pika.node.objectstore.GuardedObjectStore;
 import io.pika.node.service.Credentials;
 import io.pika.node.service.ServiceChannels;
 import io.pika.node.service.ServiceServer;
@@ -61,6 +62,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -252,6 +254,36 @@ class StorageServerTest {
     await(() -> status(server).getError().contains("If-None-Match"));
     awaitPolls();
     assertThat(store.list("t1/")).isEmpty();
+  }
+
+  @Test
+  void newStoreIsNeitherReportedNorReadyBeforeItPassesItsCheck() throws Exception {
+    store.before = (method, key) -> {
+      unblocked.join();
+      FakeObjectStore.refuse(method, key);
+    };
+    topology.apply(new TopologyChange(topology.version() + 1, true, List.of(), List.of(), List.of(), List.of()));
+    GuardedObjectStore guarded = new GuardedObjectStore(store, ManualServer.CLUSTER, topology,
+        GuardedObjectStore.Witness.NONE);
+    StorageServer server = StorageServer.start(new StorageServer.Options(1, ManualServer.CLUSTER,
+        directory.resolve("node1"), topology, group -> wal, guarded, NEVER, 256 << 20, KeySource.NONE));
+    resources.push(server);
+    Supplier<String> blocker = () -> guarded.health().readinessBlocker(topology).orElse("");
+    HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder();
+    server.report(heartbeat);
+    assertThat(heartbeat.hasStorage()).isFalse();
+    assertThat(blocker.get()).contains("to pass its check");
+
+    unblocked.complete(true);
+    await(() -> status(server).getError().contains("store is down") && blocker.get().contains("store is down"));
+    enter(model, Phase.SUSPENDED);
+    assertThat(blocker.get()).as("a table shows that the store has worked").isEmpty();
+
+    store.overwrites = true;
+    store.before = FakeObjectStore.Hook.NONE;
+    await(() -> blocker.get().contains("If-None-Match"));
+    store.overwrites = false;
+    await(() -> blocker.get().isEmpty() && status(server).getError().isEmpty());
   }
 
   @Test

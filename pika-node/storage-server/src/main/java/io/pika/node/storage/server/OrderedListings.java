@@ -47,6 +47,8 @@ final class OrderedListings implements ObjectStore {
     return new ObjectStoreException(ObjectStoreException.Kind.UNAVAILABLE, message);
   }
 
+  boolean isDistrusted() { return !error.isEmpty(); }
+
   void trust() {
     error = "";
   }

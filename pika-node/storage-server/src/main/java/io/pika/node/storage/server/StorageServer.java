@@ -15,6 +15,7 @@ import io.pika.node.admission.AdmissionController;
 import io.pika.node.encryption.KeySource;
 import io.pika.node.objectstore.GuardedObjectStore;
 import io.pika.node.objectstore.ObjectStore;
+import io.pika.node.objectstore.StoreHealth;
 import io.pika.node.service.Role;
 import io.pika.node.storage.StorageMeter;
 import io.pika.node.storage.cache.BlockStore;
@@ -102,7 +103,8 @@ public final class StorageServer implements Role {
     if (options.objects() instanceof GuardedObjectStore guarded) {
       guarded.observe(objects);
     }
-    probe = new StoreProbe(objects, listings, probePrefix, failures);
+    probe = new StoreProbe(objects, listings, probePrefix, failures,
+        options.objects() instanceof GuardedObjectStore shared ? shared.health() : new StoreHealth());
     cache = new DiskCache(options.directory(), options.cacheBytes(), options.placement(),
         () -> FreeSpace.of(options.directory()));
     var context = new StoredTable.Context(options.clusterId(),
@@ -159,6 +161,10 @@ public final class StorageServer implements Role {
 
   @Override
   public void report(HeartbeatRequest.Builder heartbeat) {
+    // The manager takes a status without an error for a working store, and would create tables on it.
+    if (!probe.hasResult()) {
+      return;
+    }
     // The limit never cuts off a dropping table: the manager takes its absence to mean that its objects are deleted.
     Map<Integer, TableUpload> reported = new LinkedHashMap<>();
     for (TableUpload table : tables.dropping()) {

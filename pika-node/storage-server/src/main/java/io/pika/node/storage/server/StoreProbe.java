@@ -2,10 +2,12 @@ package io.pika.node.storage.server;
 
 import io.pika.core.rate.Backoff;
 import io.pika.node.objectstore.ObjectStore;
+import io.pika.node.objectstore.StoreHealth;
 import io.pika.node.storage.ObjectStoreException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tests the object store at start and after a failed request, until it works. A healthy store is left alone. */
-final class StoreProbe implements Runnable {
+public final class StoreProbe implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreProbe.class);
   private static final int WARNING_CHECK_MINUTES = 10;
   private static final Backoff RETRY_MS = new Backoff(200, 5000);
@@ -24,17 +26,32 @@ final class StoreProbe implements Runnable {
   private final OrderedListings listings;
   private final String prefix;
   private final Semaphore failures;
+  private final StoreHealth health;
   private volatile String error = "";
   private volatile String warning = "";
-  private volatile boolean passedOnce;
   private volatile boolean refusesWrites;
+  /** Whether the running probe has found that the store lacks a required behavior. */
+  private boolean unsuitable;
 
   /** @param failures gets a permit for each failed request */
-  StoreProbe(ObjectStore objects, OrderedListings listings, String prefix, Semaphore failures) {
+  StoreProbe(ObjectStore objects, OrderedListings listings, String prefix, Semaphore failures,
+      StoreHealth health) {
+    this.health = health;
     this.objects = objects;
     this.listings = listings;
     this.prefix = prefix;
     this.failures = failures;
+  }
+
+  /** Tests a store once, as a storage server does. It writes and deletes a few objects under a prefix of its own. */
+  public static void checkOnce(ObjectStore store) throws ObjectStoreException {
+    String prefix = "probe-" + UUID.randomUUID() + "/";
+    OrderedListings listings = new OrderedListings(store, prefix);
+    new StoreProbe(listings, listings, prefix, new Semaphore(0), new StoreHealth()).probe();
+  }
+
+  boolean hasResult() {
+    return health.isChecked();
   }
 
   /** Empty if the store works. */
@@ -44,7 +61,7 @@ final class StoreProbe implements Runnable {
 
   /** Nothing may be published before the store has shown that it honors put-if-absent. */
   boolean passedOnce() {
-    return passedOnce;
+    return health.passedOnce();
   }
 
   /** Whether the last probe could not write. The store may be full, so work that deletes must go on. */
@@ -91,6 +108,7 @@ final class StoreProbe implements Runnable {
 
   private boolean passes() {
     failures.drainPermits();
+    unsuitable = false;
     try {
       probe();
     } catch (ObjectStoreException | RuntimeException e) {
@@ -101,14 +119,24 @@ final class StoreProbe implements Runnable {
         LOG.warn("{}", cause);
       }
       error = cause;
+      health.failed(classify(e), cause);
       return false;
     }
     if (!error.isEmpty()) {
       LOG.info("Object store {} is available again", objects.location());
     }
-    passedOnce = true;
     error = "";
+    health.passed();
     return true;
+  }
+
+  private StoreHealth.Failure classify(Exception failure) {
+    if (unsuitable || listings.isDistrusted()) {
+      return StoreHealth.Failure.UNSUITABLE;
+    }
+    return failure instanceof ObjectStoreException e && e.kind() == ObjectStoreException.Kind.UNAVAILABLE
+        ? StoreHealth.Failure.OUTAGE
+        : StoreHealth.Failure.MISCONFIGURED;
   }
 
   private void probe() throws ObjectStoreException {
@@ -157,6 +185,7 @@ final class StoreProbe implements Runnable {
   }
 
   private ObjectStoreException unusable(String cause) {
+    unsuitable = true;
     return new ObjectStoreException(ObjectStoreException.Kind.MISCONFIGURED,
         "object store " + objects.location() + " cannot be used: " + cause);
   }
