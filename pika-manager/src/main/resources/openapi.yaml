@@ -650,6 +650,22 @@ paths:
         - {$ref: "#/components/parameters/wait"}
         - {$ref: "#/components/parameters/key"}
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/recovery/metadata:
+    post:
+      summary: Copy tenants, tokens, accounts and backup policies from a lost cluster's metadata backup
+      description: Recover its tables first. Nothing that this cluster has is replaced.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [cluster]
+              properties:
+                cluster: {type: string, description: The id of the lost cluster}
+      responses: {"200": {description: "{cluster, backupAt, tenants, tokens, accounts, problems}; problems names what is missing"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/accept-loss:
     parameters: [{$ref: "#/components/parameters/table"}]
     post:

@@ -23,6 +23,7 @@ import io.pika.manager.rest.access.TenantGate;
 import io.pika.manager.rest.access.TokensApi;
 import io.pika.manager.rest.backup.BackupPolicyApi;
 import io.pika.manager.rest.backup.BackupsApi;
+import io.pika.manager.rest.backup.MetadataRecoveryApi;
 import io.pika.manager.rest.backup.ObjectStoreApi;
 import io.pika.manager.rest.backup.RecoveryApi;
 import io.pika.manager.rest.cluster.ClusterApi;
@@ -162,6 +163,7 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new LayoutApi().routes());
     all.addAll(new BranchesApi(passwords, channels, nowMs).routes());
     all.addAll(new RecoveryApi(channels).routes());
+    all.addAll(new MetadataRecoveryApi(channels, nowMs).routes());
     all.addAll(new BackupsApi(passwords, nowMs).routes());
     all.addAll(new BackupPolicyApi(nowMs).routes());
     all.addAll(new ObjectStoreApi().routes());

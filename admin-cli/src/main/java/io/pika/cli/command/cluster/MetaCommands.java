@@ -2,10 +2,15 @@ package io.pika.cli.command.cluster;
 
 import io.pika.cli.api.ApiException;
 import io.pika.cli.command.ExitCode;
+import io.pika.cli.command.ManagerOptions;
+import io.pika.cli.command.OutputOptions;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.local.Member;
+import io.pika.cli.show.Cells;
+import io.pika.cli.show.Screen;
+import io.pika.cli.show.TextTable;
 import io.pika.cli.source.CodisDump;
 import io.pika.cli.startup.ManagerRestore;
 import java.io.IOException;
@@ -14,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,10 +28,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
 
 @Command(name = "meta", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
-    "Export, import, migrate or restore the cluster's metadata.",
-    "Metadata covers tables, slots, nodes, tokens and jobs. These commands access the metadata store directly."
+    "Export, import, migrate, restore or recover the cluster's metadata.",
+    "Metadata covers tables, slots, nodes, tokens and jobs. Except for recover, these commands access the metadata store directly."
         + " See docs/manager.md."})
 public final class MetaCommands implements Runnable {
   private static final int MAX_TIMEOUT_SECONDS = 86_400;
@@ -142,6 +149,24 @@ public final class MetaCommands implements Runnable {
     }
     return ManagerRestore.run(surroundings.cluster(surroundings.dir(store.dir)), surroundings.screen(),
         Duration.ofSeconds(timeoutSeconds), settings -> run(what, settings));
+  }
+
+  @Command(name = "recover", mixinStandardHelpOptions = true, description = {
+      "Copy what ./pika recover leaves out from a lost cluster's metadata backup.",
+      "That is its tenants without tables, tokens, accounts and backup schedules. Recover its tables first."
+          + " Exits with 1 if something is missing."}, footer = {"", "Example:",
+              "  ./pika meta recover 0c36a1f2-5d7e-4b0a-9c41-7e2f6d8b3a15"})
+  int recover(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
+      @Parameters(paramLabel = "CLUSTER", description = "ID of the lost cluster, with which its prefixes in ./pika recover --list begin.") String cluster)
+      throws IOException, ApiException, InterruptedException {
+    Screen screen = output.screen(surroundings);
+    JsonNode result = manager.api(surroundings).order("POST", "/recovery/metadata", Map.of("cluster", cluster));
+    screen.done(result, "this cluster has " + Cells.count(result.path("tenants").asInt(), "tenants") + ", "
+        + Cells.count(result.path("tokens").asInt(), "tokens") + " and "
+        + Cells.count(result.path("accounts").asInt(), "accounts") + " from the backup of "
+        + result.path("backupAt").asString(""));
+    result.path("problems").forEach(problem -> screen.hint(TextTable.clean(problem.asString())));
+    return result.path("problems").isEmpty() ? ExitCode.OK : ExitCode.FAILED;
   }
 
   @Command(name = "codis", mixinStandardHelpOptions = true, description = {
