@@ -53,6 +53,7 @@ public final class ManagerApi {
   private final List<URI> managers;
   private final @Nullable String token;
   private final HttpClient http;
+  private final Duration answerTimeout;
   private volatile URI current;
 
   /**
@@ -66,6 +67,20 @@ public final class ManagerApi {
     this.managers = List.copyOf(managers);
     this.current = managers.getFirst();
     this.token = token;
+    this.answerTimeout = ANSWER;
+  }
+
+  private ManagerApi(ManagerApi other, Duration answerTimeout) {
+    this.http = other.http;
+    this.managers = other.managers;
+    this.current = other.current;
+    this.token = other.token;
+    this.answerTimeout = answerTimeout;
+  }
+
+  /** For calls whose work grows with the contents of the object store. */
+  public ManagerApi withTimeout(Duration timeout) {
+    return new ManagerApi(this, timeout);
   }
 
   /** The manager that has answered last. */
@@ -201,7 +216,7 @@ public final class ManagerApi {
     } catch (HttpTimeoutException late) {
       throw new ApiException(ApiException.Kind.BROKEN,
           "the manager at " + base + " did not answer within "
-              + ANSWER.toSeconds() + " s"
+              + answerTimeout.toSeconds() + " s"
               + order.doubt());
     } catch (IOException broken) {
       throw new ApiException(ApiException.Kind.BROKEN,
@@ -214,7 +229,7 @@ public final class ManagerApi {
   private HttpRequest request(Order order, URI base) {
     Map<String, ?> body = order.body();
     HttpRequest.Builder request = HttpRequest.newBuilder(base.resolve("/api/v1" + order.path()))
-        .timeout(ANSWER)
+        .timeout(answerTimeout)
         .header("Accept", "application/json");
     if (token != null) {
       request.header("Authorization", "Bearer " + token);

@@ -3,6 +3,7 @@ package io.pika.cli.command;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.command.Profiles.Profile;
 import io.pika.cli.local.ClusterDir;
+import io.pika.cli.local.Endpoints;
 import io.pika.cli.local.Ports;
 import io.pika.core.text.SecretText;
 import io.pika.core.tls.PemFiles;
@@ -61,9 +62,14 @@ public final class ManagerOptions {
       bearer = SecretText.read(local.adminToken());
     }
     List<URI> named = namedManagers(surroundings);
-    return api(named.isEmpty()
-        ? local.description().orElse(new ClusterDir.Description(1, Ports.DEFAULT_BASE)).managerUrls()
-        : named, bearer, trust(surroundings));
+    SSLContext trust = trust(surroundings);
+    if (!named.isEmpty()) {
+      return api(named, bearer, trust);
+    }
+    Endpoints endpoints = new Endpoints(local,
+        local.description().orElse(new ClusterDir.Description(1, Ports.DEFAULT_BASE)));
+    SSLContext pinned = endpoints.managerTrust();
+    return api(endpoints.managers(), bearer, pinned == null ? trust : pinned);
   }
 
   /** Options override the profile. PIKA_TOKEN does not, because it may be another cluster's. */

@@ -4,11 +4,10 @@ import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.Member;
 import io.pika.cli.local.Programs;
 import io.pika.cli.show.Cells;
+import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -123,23 +122,22 @@ public final class MachineChecks {
   /** Expiry and leases go by the clock; files from the future show that it was set back. */
   private Finding clockRunsForward() throws IOException {
     Instant now = clock.instant();
-    if (Files.isDirectory(dir.root())) {
-      try (Stream<Path> files = Files.walk(dir.root(), 2)) {
-        for (Path file : (Iterable<Path>) files::iterator) {
-          Duration ahead = Duration.between(now, Files.getLastModifiedTime(file).toInstant());
-          if (ahead.compareTo(CLOCK_SLACK) > 0) {
-            return Finding.fail("clock",
-                "it is " + now + ", but " + file + " was written " + Cells.duration(ahead)
-                    + " later",
-                "synchronize the clock with NTP: key expiry depends on it");
-          }
+    for (File child : children(dir.root().toFile())) {
+      for (File file : Stream.concat(Stream.of(child), children(child).stream()).toList()) {
+        Duration ahead = Duration.between(now, Instant.ofEpochMilli(file.lastModified()));
+        if (ahead.compareTo(CLOCK_SLACK) > 0) {
+          return Finding.fail("clock",
+              "it is " + now + ", but " + file + " was written " + Cells.duration(ahead) + " later",
+              "synchronize the clock with NTP: key expiry depends on it");
         }
-      } catch (NoSuchFileException | UncheckedIOException vanished) {
-        // The directory of a compute node can be deleted at any moment.
-        return Finding.ok("clock", now.toString());
       }
     }
     return Finding.ok("clock", now.toString());
+  }
+
+  /** Never fails: the directory of a compute node can be deleted at any moment, and the others still have to be checked. */
+  private static List<File> children(File directory) {
+    return Stream.ofNullable(directory.listFiles()).flatMap(Stream::of).toList();
   }
 
   private Finding redisCli() {

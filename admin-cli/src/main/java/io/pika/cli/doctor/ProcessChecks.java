@@ -1,11 +1,14 @@
 package io.pika.cli.doctor;
 
 import io.pika.cli.local.ClusterDir;
+import io.pika.cli.local.Endpoints;
 import io.pika.cli.local.LocalCluster;
 import io.pika.cli.local.Member;
 import io.pika.cli.local.PortOwner;
 import io.pika.cli.local.Probe;
 import io.pika.cli.show.Cells;
+import io.pika.core.encryption.KeyException;
+import io.pika.core.encryption.MasterKeys;
 import io.pika.core.process.LogTail;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,11 +32,12 @@ public final class ProcessChecks {
 
   private final LocalCluster cluster;
   private final ClusterDir.Description description;
-  private final Probe probe = new Probe();
+  private final Endpoints endpoints;
 
   public ProcessChecks(LocalCluster cluster, ClusterDir.Description description) {
     this.cluster = cluster;
     this.description = description;
+    this.endpoints = new Endpoints(cluster.dir(), description);
   }
 
   public List<Finding> look() throws IOException, InterruptedException {
@@ -43,10 +47,23 @@ public final class ProcessChecks {
         findings.add(isPrivate(secret));
       }
     }
+    if (cluster.dir().masterKey().exists()) {
+      findings.add(masterKey(cluster.dir().masterKey().path()));
+    }
+    Probe probe = new Probe(endpoints.managerTrust());
     for (Member.Fixed member : description.members()) {
       Optional<ProcessHandle> process = cluster.running(member);
+      if (process.isEmpty() && member instanceof Member.Standalone) {
+        process = cluster.foreground();
+      }
       if (process.isPresent()) {
-        findings.add(serves(member, process.get()));
+        // The port of a standalone server's gateway also answers for its storage and its compute node.
+        Probe.Target target = member instanceof Member.Standalone
+            ? endpoints.ready(member, description.ports().admin(0))
+            : endpoints.ready(member);
+        findings.add(serves(member, process.get(), target, probe));
+        cluster.staleSettings(member).ifPresent(stale -> findings
+            .add(Finding.warn("settings", stale, "./pika down " + member.name() + ", then ./pika up")));
       } else {
         findings.add(Finding.fail(member.name(), "is not running", "./pika up starts it; ./pika logs "
             + member.name() + " shows why it exited"));
@@ -74,16 +91,28 @@ public final class ProcessChecks {
     }
   }
 
-  private Finding serves(Member.Fixed member, ProcessHandle process) throws InterruptedException {
-    int port = description.ports().health(member);
-    Optional<Probe.Answer> answer = probe.get(port, "/ready");
+  /** A running manager has the key in memory, so a lost file would show only at the next start. */
+  private static Finding masterKey(Path file) {
+    try {
+      MasterKeys.read(file.toString());
+      return Finding.ok("master key", file + " can be read");
+    } catch (KeyException unreadable) {
+      return Finding.fail("master key", String.valueOf(unreadable.getMessage()),
+          "put the file back before the next start: encrypted data cannot be read without it");
+    }
+  }
+
+  private static Finding serves(Member.Fixed member, ProcessHandle process, Probe.Target target, Probe probe)
+      throws InterruptedException {
+    int port = target.uri().getPort();
+    Optional<Probe.Answer> answer = probe.get(target);
     if (answer.isEmpty()) {
       return Finding.fail(member.name(),
           "process " + process.pid() + " runs but does not answer on port " + port,
           "./pika logs " + member.name() + "; if it hangs: ./pika down " + member.name()
               + ", then ./pika up");
     }
-    if (answer.get().status() != OK && answer.get().isServing()) {
+    if (answer.get().status() != OK && answer.get().isServing() && !(member instanceof Member.Standalone)) {
       return Finding.warn(member.name(),
           "process " + process.pid() + " serves clients but is not ready: " + firstLine(answer.get().body()),
           "wait before you stop another node");

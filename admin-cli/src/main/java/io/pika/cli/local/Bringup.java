@@ -22,7 +22,8 @@ public final class Bringup implements AutoCloseable {
   private final LocalCluster cluster;
   private final ClusterDir.Description description;
   private final Progress progress;
-  private final Probe probe = new Probe();
+  private final Endpoints endpoints;
+  private final Probe probe;
   private final Map<Member, ProcessHandle> started = new LinkedHashMap<>();
   private final Map<Member, ProcessHandle> restarted = new LinkedHashMap<>();
   private final long deadline;
@@ -30,7 +31,9 @@ public final class Bringup implements AutoCloseable {
   private boolean closed;
 
   public Bringup(LocalCluster cluster, ClusterDir.Description description, Progress progress,
-      Duration timeout) {
+      Duration timeout) throws IOException {
+    this.endpoints = new Endpoints(cluster.dir(), description);
+    this.probe = new Probe(endpoints.managerTrust());
     this.cluster = cluster;
     this.description = description;
     this.progress = progress;
@@ -93,6 +96,8 @@ public final class Bringup implements AutoCloseable {
   private void await(Member.Fixed member) throws IOException, LocalTrouble, InterruptedException {
     while (!isReady(member)) {
       failIfEnded();
+      // A process that was found running may have been on its way out.
+      startIfMissing(member);
       if (System.nanoTime() > deadline) {
         throw trouble(member, member.name() + " is not ready");
       }
@@ -118,8 +123,8 @@ public final class Bringup implements AutoCloseable {
     progress.done("the default table is ready");
   }
 
-  private boolean isReady(Member.Fixed member) throws InterruptedException {
-    Optional<Probe.Answer> answer = probe.get(description.ports().health(member), "/ready");
+  private boolean isReady(Member.Fixed member) throws IOException, InterruptedException {
+    Optional<Probe.Answer> answer = probe.get(endpoints.ready(member));
     return answer.isPresent() && answer.get().isServing();
   }
 

@@ -7,7 +7,6 @@ import io.pika.core.process.LogTail;
 import io.pika.core.process.ProcessDirectory;
 import io.pika.manager.rest.body.NodeBody;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +35,8 @@ import tools.jackson.databind.json.JsonMapper;
  * logs/NAME.log      what each process writes
  * run/NAME.json      process id and start of what runs
  * run/NAME.outdated  the process has to be restarted for new settings
+ * run/server.pid     a standalone server's own record of its process
+ * run/recovery       whether up --recover has started or finished
  * NAME/              data
  * objects/           the default object store
  * </pre>
@@ -96,11 +97,6 @@ public record ClusterDir(Path root) {
 
     public List<Member.Manager> managers() {
       return IntStream.rangeClosed(1, etcd == null ? 1 : etcd.managers()).mapToObj(Member.Manager::new)
-          .toList();
-    }
-
-    public List<URI> managerUrls() {
-      return managers().stream().map(manager -> URI.create("http://127.0.0.1:" + ports().main(manager)))
           .toList();
     }
 
@@ -191,6 +187,15 @@ public record ClusterDir(Path root) {
     return processes().pidFile(member.name());
   }
 
+  /** Written by a standalone server itself, however it was started. */
+  public Path serverProcessFile() {
+    return root.resolve("run").resolve("server.pid");
+  }
+
+  public Path recoveryState() {
+    return root.resolve("run").resolve("recovery");
+  }
+
   /** Held while processes are started or stopped. */
   public Path lock() {
     return root.resolve("cluster.lock");
@@ -236,7 +241,8 @@ public record ClusterDir(Path root) {
     }
     for (Member member : members) {
       writeIfMissing(settings(member), "# Settings of " + member.name() + ", one \"name: value\" per line."
-          + " docs/generated/settings.md lists them.\n# ./pika up overrides directories, ports and the secret."
+          + " docs/generated/settings.md lists them.\n#"
+          + (description.isStandalone() ? "" : " ./pika up overrides directories, ports and the secret.")
           + " Changes apply at the next start.\n");
     }
     LocalFiles.replace(root.resolve("cluster.json"),

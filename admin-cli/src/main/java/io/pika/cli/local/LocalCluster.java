@@ -17,15 +17,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The processes of one directory: which of them run, starting and stopping them. Blocks; for one thread. */
 public final class LocalCluster {
   private static final Duration AFTER_KILL = Duration.ofSeconds(30);
+  private static final Duration EXIT_POLL = Duration.ofMillis(20);
   private static final Pattern CLUSTER_ID = Pattern.compile("\"clusterId\"\\s*:\\s*\"[^\"]");
   private static final Pattern ETCD_SETTING = Pattern.compile("(?im)^[^#\\w]*store\\s*:\\s*[\"']?etcd");
 
@@ -48,6 +46,33 @@ public final class LocalCluster {
   /** The process, if it runs and is the one that was started here. */
   public Optional<ProcessHandle> running(Member member) throws IOException {
     return LocalProcess.running(dir.processFile(member));
+  }
+
+  /** A standalone server on this directory that {@code pika server} has started. */
+  public Optional<ProcessHandle> foreground() throws IOException {
+    return running(new Member.Standalone()).isPresent()
+        ? Optional.empty()
+        : LocalProcess.running(dir.serverProcessFile());
+  }
+
+  /** Fails if a foreground server uses the directory. Only its supervisor may stop or replace it. */
+  public void refuseForeground() throws IOException, LocalTrouble {
+    Optional<ProcessHandle> server = foreground();
+    if (server.isPresent()) {
+      throw new LocalTrouble(
+          "the server in " + dir.root() + " runs in the foreground, as process " + server.get().pid(),
+          List.of("Nothing was changed. Stop it where it was started, or through its supervisor."));
+    }
+  }
+
+  /** A warning if the member runs with other settings than its file has now. */
+  public Optional<String> staleSettings(Member member) throws IOException {
+    Path file = dir.settings(member);
+    boolean stale = running(member).isPresent() && Files.exists(file)
+        && Files.getLastModifiedTime(file).compareTo(Files.getLastModifiedTime(dir.processFile(member))) > 0;
+    return stale
+        ? Optional.of(file + " has changed since " + member.name() + " started, and applies at its next start")
+        : Optional.empty();
   }
 
   public List<Member.Fixed> missing(ClusterDir.Description cluster) throws IOException {
@@ -77,8 +102,9 @@ public final class LocalCluster {
 
   /** The API of this cluster's manager, which has been started at least once. */
   public ManagerApi api(ClusterDir.Description cluster) throws IOException {
-    return new ManagerApi(cluster.managerUrls(),
-        Files.readString(dir.adminToken()).strip(), null);
+    Endpoints endpoints = new Endpoints(dir, cluster);
+    return new ManagerApi(endpoints.managers(), Files.readString(dir.adminToken()).strip(),
+        endpoints.managerTrust());
   }
 
   /**
@@ -108,7 +134,7 @@ public final class LocalCluster {
   /** Makes the managers read their master key from this file, and marks the running ones for a restart. */
   public void useMasterKey(Path file, ClusterDir.Description cluster) throws IOException, LocalTrouble {
     if (dir.masterKey().linkTo(file)) {
-      for (Member manager : cluster.managers()) {
+      for (Member manager : cluster.isStandalone() ? cluster.members() : cluster.managers()) {
         if (running(manager).isPresent()) {
           Files.writeString(dir.outdatedMarker(manager), "");
         }
@@ -194,7 +220,9 @@ public final class LocalCluster {
         && hasLostMetadata(cluster)) {
       throw new IOException("the manager's metadata is missing from " + dir.data(new Member.Manager())
           + ", but the nodes still belong to its cluster; nothing was changed."
-          + "\nPut the directory back, or rebuild it without losing data: ./pika meta restore"
+          + (cluster.isStandalone()
+              ? "\nPut the directory back, or recover into an empty one: ./pika up --standalone --recover"
+              : "\nPut the directory back, or rebuild it without losing data: ./pika meta restore")
           + "\nTo delete everything and start again: ./pika down --purge");
     }
     Files.deleteIfExists(dir.outdatedMarker(member));
@@ -244,9 +272,8 @@ public final class LocalCluster {
   /** Ends the process at once, as a crash would. */
   public Ending kill(Member member) throws IOException, InterruptedException {
     Optional<ProcessHandle> running = running(member);
-    running.ifPresent(ProcessHandle::destroyForcibly);
     if (running.isPresent()) {
-      awaitEnd(running.get(), AFTER_KILL);
+      kill(running.get());
     }
     forget(member);
     return running.isPresent() ? Ending.KILLED : Ending.NOT_RUNNING;
@@ -259,24 +286,33 @@ public final class LocalCluster {
     }
   }
 
-  private static Ending stop(ProcessHandle process, Duration deadline) throws InterruptedException {
+  private static Ending stop(ProcessHandle process, Duration deadline)
+      throws IOException, InterruptedException {
     process.destroy();
     if (awaitEnd(process, deadline)) {
       return Ending.STOPPED;
     }
-    process.destroyForcibly();
-    awaitEnd(process, AFTER_KILL);
+    kill(process);
     return Ending.KILLED;
   }
 
-  private static boolean awaitEnd(ProcessHandle process, Duration deadline) throws InterruptedException {
-    try {
-      process.onExit().get(deadline.toMillis(), TimeUnit.MILLISECONDS);
-      return true;
-    } catch (TimeoutException late) {
-      return false;
-    } catch (ExecutionException impossible) {
-      throw new IllegalStateException("waiting for the end of process " + process.pid(), impossible);
+  private static void kill(ProcessHandle process) throws IOException, InterruptedException {
+    process.destroyForcibly();
+    if (!awaitEnd(process, AFTER_KILL)) {
+      throw new IOException("process " + process.pid() + " still runs " + AFTER_KILL.toSeconds()
+          + " s after SIGKILL; it may belong to another user, or wait for a disk");
     }
+  }
+
+  /** Polls, because {@link ProcessHandle#onExit} does not complete for a zombie. */
+  private static boolean awaitEnd(ProcessHandle process, Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (LocalProcess.isRunning(process)) {
+      if (System.nanoTime() - deadline > 0) {
+        return false;
+      }
+      Thread.sleep(EXIT_POLL);
+    }
+    return true;
   }
 }

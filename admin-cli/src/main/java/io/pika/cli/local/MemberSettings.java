@@ -25,6 +25,9 @@ final class MemberSettings {
     if (member instanceof Member.Standalone) {
       settings.putAll(Map.of("dir", dir.root(), "port", cluster.basePort()));
       settings.putAll(Objects.requireNonNull(cluster.serverless()).optionsOf(member));
+      if (cluster.store().usesS3()) {
+        settings.put("s3-endpoint", cluster.store().s3Endpoint());
+      }
       return settings;
     }
     if (!(member instanceof Member.Compute)) {

@@ -14,25 +14,48 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** Asks a process on this machine one short question. Never throws for a process that does not answer. */
 public final class Probe {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
   private static final int MAX_REPLY_BYTES = 4096;
 
-  private final HttpClient http = HttpClients.build(HttpClient.newBuilder().connectTimeout(PATIENCE));
+  private final HttpClient http;
+
+  public Probe() {
+    this(null);
+  }
+
+  /** Takes whose certificates to accept; null if nothing is asked over TLS. */
+  public Probe(@Nullable SSLContext trust) {
+    HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(PATIENCE);
+    this.http = HttpClients.build(trust == null ? client : client.sslContext(trust));
+  }
+
+  /** A page, and the bearer token that it needs. */
+  public record Target(URI uri, @Nullable String token) {}
 
   /** What a GET was answered with, whatever the status. */
   public record Answer(int status, String body) {
-    /** For {@code /ready}: a node serves clients, but is not ready, while its replicas catch up. */
+    /** For {@code /ready}: a node serves clients, but is not ready, while its replicas catch up. One that is stopping does not count. */
     public boolean isServing() {
-      return status == HttpURLConnection.HTTP_OK || body.contains("\"serving\":true");
+      return status == HttpURLConnection.HTTP_OK
+          || (body.contains("\"serving\":true") && !body.contains("\"reason\":\"stopping\""));
     }
   }
 
   public Optional<Answer> get(int port, String path) throws InterruptedException {
-    HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-        .timeout(PATIENCE).GET().build();
+    return get(new Target(URI.create("http://127.0.0.1:" + port + path), null));
+  }
+
+  public Optional<Answer> get(Target target) throws InterruptedException {
+    HttpRequest.Builder builder = HttpRequest.newBuilder(target.uri()).timeout(PATIENCE);
+    if (target.token() != null) {
+      builder.header("Authorization", "Bearer " + target.token());
+    }
+    HttpRequest request = builder.build();
     try {
       HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
       return Optional.of(new Answer(response.statusCode(), response.body()));

@@ -1,10 +1,14 @@
 package io.pika.cli.standalone;
 
 import io.pika.cli.local.ClusterDir;
+import io.pika.cli.local.LocalTrouble;
+import io.pika.cli.local.StoreSetup;
+import io.pika.cli.startup.ObjectStoreCheck;
 import io.pika.core.disk.DiskReserve;
 import io.pika.core.disk.LogOutput;
 import io.pika.core.grpc.ComputeTicket;
 import io.pika.core.net.NewAddresses;
+import io.pika.core.process.LocalProcess;
 import io.pika.core.settings.ProcessArguments;
 import io.pika.core.settings.Settings;
 import io.pika.core.settings.SettingsException;
@@ -14,10 +18,12 @@ import io.pika.node.ColocatedNode;
 import io.pika.node.Colocation;
 import io.pika.node.ExitCode;
 import io.pika.node.server.stats.NodeVersion;
+import io.pika.node.settings.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -73,8 +79,13 @@ public final class StandaloneMain {
       ClusterDir.Description description = settings.description();
       Settings node = settings.node(description.store());
       ColocatedNode.configureLogging(node);
+      checkDirectory(description, node);
       settings.dir().prepare(description, new SecureRandom());
+      recordProcess();
       return serve(node);
+    } catch (LocalTrouble refused) {
+      LOG.error("{}", refused.getMessage());
+      return FAILED;
     } catch (SettingsException refused) {
       LOG.error("{}", String.join("\n", refused.problems()));
       return WRONG_SETTINGS;
@@ -86,6 +97,34 @@ public final class StandaloneMain {
       return FAILED;
     } finally {
       stopped.complete(true);
+    }
+  }
+
+  /** The directory remembers its object store for good, so a store that fails its check must not get that far. */
+  private void checkDirectory(ClusterDir.Description description, Settings node)
+      throws IOException, LocalTrouble {
+    ClusterDir dir = settings.dir();
+    Optional<ProcessHandle> other = LocalProcess.running(dir.serverProcessFile());
+    if (other.isPresent()) {
+      throw new LocalTrouble("a server already runs in " + dir.root() + ", as process " + other.get().pid());
+    }
+    if (dir.description().isEmpty() && !description.store().equals(StoreSetup.DEFAULT)) {
+      ObjectStoreCheck store = new ObjectStoreCheck(dir, description.store(), node.get(NodeSettings.S3_REGION),
+          node.get(NodeSettings.S3_CA_FILE));
+      store.verifyForTables();
+      if (!store.clusters(ObjectStoreCheck.UNCHANGED).isEmpty()) {
+        LOG.warn("{} has the data of another server, but this one starts empty. After a lost disk, stop it and"
+            + " run pika up --standalone --recover on an empty directory", description.store().location(dir));
+      }
+    }
+  }
+
+  /** Lets down and doctor find a server that up did not start. A full disk must not stop the start. */
+  private void recordProcess() {
+    try {
+      LocalProcess.of(ProcessHandle.current()).write(settings.dir().serverProcessFile());
+    } catch (IOException unwritable) {
+      LOG.warn("cannot write {}: {}", settings.dir().serverProcessFile(), unwritable.getMessage());
     }
   }
 

@@ -28,8 +28,8 @@ public final class ManagerRestore {
         "there is no cluster in " + cluster.dir().root() + "; for a deployed manager, give its --config"));
     if (description.isStandalone()) {
       throw new LocalTrouble(
-          "a standalone server's metadata cannot be restored in place; start a new server on the same object store"
-              + " and master key, and run ./pika recover");
+          "a standalone server's metadata cannot be restored in place; run ./pika up --standalone --recover"
+              + " on an empty directory, with the same object store and master key");
     }
     try (LocalCluster.Hold _ = cluster.hold()) {
       List<Member.Fixed> stopped = new ArrayList<>(cluster.missing(description));

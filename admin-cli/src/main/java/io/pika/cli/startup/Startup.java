@@ -13,8 +13,10 @@ import io.pika.cli.local.ServerlessSetup;
 import io.pika.cli.local.StoreSetup;
 import io.pika.cli.show.Progress;
 import io.pika.core.model.FeatureLevel;
+import io.pika.core.settings.Settings;
 import io.pika.manager.rest.body.ClusterBody;
 import io.pika.manager.rest.body.TableBody;
+import io.pika.node.settings.NodeSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,10 +27,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Brings a local cluster from whatever state it is in to a description. The caller holds the cluster's lock. */
 public final class Startup {
+  private static final Pattern CREDENTIAL_ERROR = Pattern.compile("credentials|access denied|role could not");
+
   private final LocalCluster cluster;
   private final Progress progress;
   private final Duration timeout;
@@ -42,16 +47,17 @@ public final class Startup {
   /** Returns when the cluster serves, with warnings about what only the operator can decide. */
   public List<String> run(ClusterDir.Description wanted)
       throws IOException, LocalTrouble, ApiException, InterruptedException {
+    return wanted.isStandalone() ? startStandalone(wanted) : startCluster(wanted);
+  }
+
+  private List<String> startCluster(ClusterDir.Description wanted)
+      throws IOException, LocalTrouble, ApiException, InterruptedException {
     Optional<ClusterDir.Description> found = cluster.dir().description();
-    boolean grows = found.filter(ClusterDir.Description::isStandalone).isPresent() && !wanted.isStandalone();
+    boolean grows = found.filter(ClusterDir.Description::isStandalone).isPresent();
     if (grows) {
       stopStandalone(found.get(), wanted);
     }
     cluster.checkPorts(cluster.missing(wanted), wanted.ports());
-    if (wanted.isStandalone()) {
-      startStandalone(found, wanted);
-      return List.of();
-    }
     EtcdSetup etcd = wanted.etcd();
     if (etcd != null) {
       etcd.checkReachable();
@@ -61,16 +67,16 @@ public final class Startup {
       List<String> warnings = switchBackupStore(found, wanted);
       startClassic(wanted);
       acceptSwitchedStore(found, wanted);
-      return warnings;
+      return Stream.concat(warnings.stream(), awaitClassicNodes(wanted).stream()).toList();
     }
     ServerlessSetup before = found.map(ClusterDir.Description::serverless).orElse(null);
-    ObjectStoreCheck store = new ObjectStoreCheck(cluster.dir(), setup.store());
+    ObjectStoreCheck store = ObjectStoreCheck.of(cluster.dir(), wanted);
     if (before == null || !before.store().equals(setup.store())) {
       if (found.isPresent() && Files.exists(cluster.dir().adminToken())) {
-        checkChange(found.get(), wanted, setup);
+        checkChange(found.get(), wanted);
       }
       progress.waiting("checking the object store");
-      store.verify("Nothing was changed.");
+      store.verifyForTables();
     }
     if (found.isPresent() && !grows) {
       cluster.markOutdated(found.get(), wanted);
@@ -82,7 +88,7 @@ public final class Startup {
       // A failure from here on concerns serverless tables only. Stopping the processes would take classic tables down with them.
       bringup.keep();
       ManagerApi api = cluster.api(wanted);
-      ServerlessReadiness readiness = new ServerlessReadiness(api, progress, timeout);
+      Readiness readiness = new Readiness(api, progress, timeout);
       ReplacedNodes.awaitExpiry(api, wanted, progress, timeout);
       // First the WAL: without a quorum, a former id has to stay so that its directory can be restored.
       readiness.awaitWal(setup.walMode() == null && grows ? ServerlessSetup.STORAGE_NODES : 1);
@@ -94,7 +100,26 @@ public final class Startup {
       if (warnings.isEmpty()) {
         bringup.awaitDefaultTable();
       }
-      return grows ? Stream.concat(warnings.stream(), unusedSettings()).toList() : warnings;
+      Stream<String> all = Stream.concat(warnings.stream(), readiness.awaitNodes(wanted).stream());
+      return (grows ? Stream.concat(all, unusedSettings()) : all).toList();
+    }
+  }
+
+  /** A classic cluster serves without the admin token, which its operator may have revoked or moved. */
+  private List<String> awaitClassicNodes(ClusterDir.Description wanted)
+      throws IOException, LocalTrouble, ApiException, InterruptedException {
+    List<String> unchecked = List.of(
+        "cannot ask the manager whether it accepts the nodes: no valid token in " + cluster.dir().adminToken());
+    if (!Files.isReadable(cluster.dir().adminToken())) {
+      return unchecked;
+    }
+    try {
+      return new Readiness(cluster.api(wanted), progress, timeout).awaitNodes(wanted);
+    } catch (ApiException refused) {
+      if (refused.kind() != ApiException.Kind.NOT_PERMITTED) {
+        throw refused;
+      }
+      return unchecked;
     }
   }
 
@@ -112,6 +137,10 @@ public final class Startup {
   private void stopStandalone(ClusterDir.Description found, ClusterDir.Description wanted)
       throws IOException, LocalTrouble, InterruptedException {
     Member.Fixed standalone = new Member.Standalone();
+    if (wanted.store().usesS3()) {
+      ObjectStoreCheck.of(cluster.dir(), wanted).verifyReadable(ObjectStoreCheck.UNCHANGED
+          + " A cluster reads s3-region and s3-ca-file from etc/node-1.yaml, node-2.yaml and node-3.yaml.");
+    }
     if (cluster.running(standalone).isPresent()) {
       LocalCluster.checkPorts(wanted.members(), wanted.ports(),
           Set.copyOf(found.ports().of(standalone).values()));
@@ -120,22 +149,39 @@ public final class Startup {
     }
   }
 
-  private void startStandalone(Optional<ClusterDir.Description> found, ClusterDir.Description wanted)
+  private List<String> startStandalone(ClusterDir.Description wanted)
       throws IOException, LocalTrouble, ApiException, InterruptedException {
-    if (found.isPresent()) {
-      cluster.markOutdated(found.get(), wanted);
-    }
+    Optional<ClusterDir.Description> found = cluster.dir().description();
+    Member.Fixed server = new Member.Standalone();
+    boolean movesHttpApi = Settings.peek(NodeSettings.HTTP_PORT, cluster.dir().settings(server)) != 0;
+    LocalCluster.checkPorts(cluster.missing(wanted), wanted.ports(),
+        movesHttpApi ? Set.of(wanted.ports().httpApi()) : Set.of());
+    ObjectStoreCheck store = ObjectStoreCheck.of(cluster.dir(), wanted);
     if (!wanted.store().equals(found.map(ClusterDir.Description::store).orElse(StoreSetup.DEFAULT))) {
       progress.waiting("checking the object store");
-      new ObjectStoreCheck(cluster.dir(), wanted.store()).verify("Nothing was changed.");
+      store.verifyForTables();
+    }
+    if (found.isPresent()) {
+      cluster.markOutdated(found.get(), wanted);
     }
     cluster.dir().prepare(wanted, new SecureRandom());
     try (Bringup bringup = new Bringup(cluster, wanted, progress, timeout)) {
       bringup.start(wanted.members());
       bringup.keep();
-      ServerlessReadiness readiness = new ServerlessReadiness(cluster.api(wanted), progress, timeout);
+      Readiness readiness = new Readiness(cluster.api(wanted), progress, timeout);
       readiness.awaitWal(1);
+      String error = readiness.storeError();
+      if (!error.isEmpty()) {
+        store.verifyReadable("The server keeps running, and uses the store as soon as it works."
+            + " Until then, tables cannot be uploaded or loaded.");
+        // Only a restart gives it the credentials that have just worked here.
+        if (!bringup.hasStarted(server) && CREDENTIAL_ERROR.matcher(error).find()) {
+          bringup.restart(server);
+          readiness.awaitWal(1);
+        }
+      }
       readiness.awaitStorage();
+      return readiness.awaitNodes(wanted);
     }
   }
 
@@ -146,7 +192,7 @@ public final class Startup {
       return List.of();
     }
     progress.waiting("checking the object store");
-    new ObjectStoreCheck(cluster.dir(), wanted.store()).verify("Nothing was changed.");
+    ObjectStoreCheck.of(cluster.dir(), wanted).verifyForBackups();
     if (found.isEmpty()) {
       return List.of();
     }
@@ -178,7 +224,7 @@ public final class Startup {
   }
 
   /** If the store works from here but not from a running node, that node has outdated credentials in its environment. */
-  private void restartFailingStorage(ServerlessReadiness readiness, ObjectStoreCheck store, Bringup bringup,
+  private void restartFailingStorage(Readiness readiness, ObjectStoreCheck store, Bringup bringup,
       ClusterDir.Description description)
       throws IOException, LocalTrouble, ApiException, InterruptedException {
     store.verifyReadable("The cluster is running, but serverless tables cannot be uploaded or loaded.");
@@ -191,7 +237,7 @@ public final class Startup {
   }
 
   /** Only the manager knows whether the change is safe, so a stopped one is started for the question. */
-  private void checkChange(ClusterDir.Description found, ClusterDir.Description wanted, ServerlessSetup setup)
+  private void checkChange(ClusterDir.Description found, ClusterDir.Description wanted)
       throws IOException, LocalTrouble, ApiException, InterruptedException {
     ClusterDir.Description classic = new ClusterDir.Description(found.nodes(), wanted.basePort(), null,
         found.etcd()).withBackupStore(found.store());
@@ -201,7 +247,7 @@ public final class Startup {
       temporary.start(List.of(new Member.Manager()));
       ManagerApi api = cluster.api(classic);
       if (before != null) {
-        checkStoreChange(api, before, setup);
+        checkStoreChange(api, before, ObjectStoreCheck.of(cluster.dir(), wanted));
         return;
       }
       upgradeSteps = upgradeSteps(api);
@@ -228,13 +274,13 @@ public final class Startup {
   }
 
   /** The same bucket may move to another endpoint, provided that the tables' objects are found there. */
-  private void checkStoreChange(ManagerApi api, ServerlessSetup before, ServerlessSetup after)
+  private void checkStoreChange(ManagerApi api, ServerlessSetup before, ObjectStoreCheck after)
       throws LocalTrouble, ApiException, InterruptedException {
     List<String> prefixes = Bodies.list(api.list("/tables", "tables").path("tables"), TableBody.class)
         .stream().flatMap(table -> Stream.ofNullable(table.serverless()))
         .map(TableBody.Serverless::objectPrefix).toList();
-    if (prefixes.isEmpty() || (before.objectStore().equals(after.objectStore())
-        && new ObjectStoreCheck(cluster.dir(), after.store()).hasObjectsUnderAny(prefixes))) {
+    if (prefixes.isEmpty() || (before.objectStore().equals(after.setup().objectStore())
+        && after.hasObjectsUnderAny(prefixes))) {
       return;
     }
     throw new LocalTrouble(

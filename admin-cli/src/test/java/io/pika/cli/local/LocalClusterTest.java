@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pika.core.process.LocalProcess;
 import io.pika.core.process.LogTail;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -152,6 +157,81 @@ class LocalClusterTest {
     assertThat(cluster().running(new Member.Node(1))).as("the process id was given to somebody else")
         .isEmpty();
     assertThat(cluster().missing(new ClusterDir.Description(1, 9420))).hasSize(2);
+  }
+
+  /** The shell becomes a program that never collects its child, like the first process of many containers. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void zombieCountsAsStopped() throws Exception {
+    prepare();
+    Member member = new Member.Node(1);
+    Process parent = new ProcessBuilder("sh", "-c", "sleep 600 & echo $!; exec sleep 600").start();
+    try (BufferedReader out = parent.inputReader(StandardCharsets.UTF_8)) {
+      ProcessHandle child = ProcessHandle.of(Long.parseLong(out.readLine())).orElseThrow();
+      LocalProcess.of(child).write(dir.processFile(member));
+      assertThat(cluster().stop(member, Duration.ofMinutes(1))).isEqualTo(LocalCluster.Ending.STOPPED);
+
+      LocalProcess.of(child).write(dir.processFile(member));
+      assertThat(cluster().running(member)).isEmpty();
+    } finally {
+      parent.destroyForcibly();
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void processIsRecognizedAfterAClockChangeButNotAfterAReboot() throws Exception {
+    prepare();
+    Member member = new Member.Node(1);
+    LocalProcess self = LocalProcess.of(ProcessHandle.current());
+    new LocalProcess(self.pid(), self.startedAtMs() - 60_000, self.start()).write(dir.processFile(member));
+    assertThat(cluster().running(member)).isPresent();
+    new LocalProcess(self.pid(), self.startedAtMs(), "another-boot:1").write(dir.processFile(member));
+    assertThat(cluster().running(member)).isEmpty();
+    Files.write(dir.processFile(member), new byte[40]);
+    assertThat(cluster().running(member)).as("after a power failure").isEmpty();
+  }
+
+  @Test
+  void editedSettingsOfARunningProcessAreReported() throws Exception {
+    prepare();
+    Member member = new Member.Node(1);
+    LocalProcess.of(ProcessHandle.current()).write(dir.processFile(member));
+    assertThat(cluster().staleSettings(member)).isEmpty();
+    Files.setLastModifiedTime(dir.processFile(member), FileTime.fromMillis(0));
+    assertThat(cluster().staleSettings(member).orElseThrow()).contains("node-1.yaml has changed");
+  }
+
+  @Test
+  void stoppingNodeDoesNotCountAsServing() {
+    assertThat(new Probe.Answer(503, "{\"serving\":true,\"reason\":\"waiting for replicas\"}").isServing())
+        .isTrue();
+    assertThat(new Probe.Answer(503, "{\"serving\":true,\"reason\":\"stopping\"}").isServing()).isFalse();
+  }
+
+  @Test
+  void endpointsFollowTheSettingsFile() throws Exception {
+    ClusterDir.Description description = ClusterDir.Description.standalone(9420, ServerlessSetup.DEFAULT);
+    dir.prepare(description, new SecureRandom());
+    Member.Fixed server = new Member.Standalone();
+    Files.writeString(dir.root().resolve("token"), "secret\n");
+    Files.write(dir.settings(server), List.of("bind: 127.0.0.2, 127.0.0.3", "tls-cert-file: cert.pem",
+        "admin-bind: \"::1\"", "admin-token-file: token"));
+    Endpoints endpoints = new Endpoints(dir, description);
+    assertThat(endpoints.managers()).containsExactly(URI.create("https://127.0.0.2:9500"));
+    assertThat(endpoints.ready(server))
+        .isEqualTo(new Probe.Target(URI.create("http://[::1]:8421/ready"), "secret"));
+  }
+
+  @Test
+  void anotherS3EndpointRestartsAStandaloneServer() throws Exception {
+    ClusterDir.Description before = ClusterDir.Description.standalone(9420,
+        new ServerlessSetup("s3://b", "http://127.0.0.1:1", 2));
+    dir.prepare(before, new SecureRandom());
+    LocalProcess.of(ProcessHandle.current()).write(dir.processFile(new Member.Standalone()));
+    cluster().markOutdated(before,
+        ClusterDir.Description.standalone(9420, new ServerlessSetup("s3://b", "http://127.0.0.1:2", 2)));
+    assertThat(dir.outdatedMarker(new Member.Standalone())).exists();
   }
 
   @Test

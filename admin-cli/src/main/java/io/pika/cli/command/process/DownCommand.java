@@ -75,6 +75,7 @@ public final class DownCommand implements Callable<Integer> {
       screen.hint("there is no cluster in " + cluster.dir().root());
       return ExitCode.OK;
     }
+    cluster.refuseForeground();
     List<Member> chosen = names.isEmpty()
         ? List.copyOf(description.get().members())
         : named(cluster.members(description.get()));

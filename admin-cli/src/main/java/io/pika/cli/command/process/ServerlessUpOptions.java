@@ -1,8 +1,11 @@
 package io.pika.cli.command.process;
 
 import io.pika.cli.local.ClusterDir;
+import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.local.ServerlessSetup;
 import io.pika.cli.local.StoreSetup;
+import io.pika.cli.standalone.StandaloneFile;
+import io.pika.cli.standalone.StandaloneSettings;
 import io.pika.core.settings.Setting;
 import io.pika.manager.ManagerSettings;
 import io.pika.manager.plan.serverless.WalMode;
@@ -61,6 +64,34 @@ final class ServerlessUpOptions {
     return chosen;
   }
 
+  /** Takes the settings of a standalone server's file as if they were options, so that they replace remembered values. */
+  void include(StandaloneFile file, ClusterDir dir) throws LocalTrouble {
+    Setting<String> store = StandaloneSettings.OBJECT_STORE;
+    objectStore = file.merge(store,
+        file.get(store).map(String::strip).filter(text -> !text.isEmpty())
+            .map(text -> location(text.matches("\\w+:/.*") ? text : dir.root().resolve(text).toString(), dir)),
+        "--object-store", objectStore == null ? null : location(objectStore, dir));
+    s3Endpoint = file.merge(NodeSettings.S3_ENDPOINT,
+        file.get(NodeSettings.S3_ENDPOINT).map(ServerlessUpOptions::withoutSlash), "--s3-endpoint",
+        s3Endpoint == null ? null : withoutSlash(s3Endpoint));
+    storageCache = mergeSize(file, NodeSettings.STORAGE_CACHE, storageCache);
+    computeCache = mergeSize(file, NodeSettings.COMPUTE_CACHE, computeCache);
+  }
+
+  private String location(String store, ClusterDir dir) {
+    return new StoreSetup(normalized(store, dir), "").location(dir);
+  }
+
+  private static String withoutSlash(String url) {
+    return url.replaceFirst("/+$", "");
+  }
+
+  private @Nullable String mergeSize(StandaloneFile file, Setting<Long> setting, @Nullable String given)
+      throws LocalTrouble {
+    return file.merge(setting, file.get(setting).map(setting::format), "--" + setting.name(),
+        given == null ? null : size(setting, given));
+  }
+
   /** The remembered setup with these options applied; null for a cluster without serverless tables. */
   @Nullable
   ServerlessSetup applyTo(@Nullable ServerlessSetup remembered, StoreSetup store) {
@@ -103,19 +134,19 @@ final class ServerlessUpOptions {
     if (s3Endpoint == null) {
       return s3 ? base.s3Endpoint() : "";
     }
-    if (!s3) {
+    if (!s3 && !s3Endpoint.isEmpty()) {
       throw usage("--s3-endpoint needs --object-store s3://BUCKET/PREFIX");
     }
     if (!s3Endpoint.isEmpty() && !ENDPOINT.matcher(s3Endpoint).matches()) {
       throw usage("--s3-endpoint must be a URL without credentials, such as http://127.0.0.1:9000");
     }
-    return s3Endpoint.replaceFirst("/+$", "");
+    return withoutSlash(s3Endpoint);
   }
 
   /** One spelling for each store. A directory inside the cluster's is kept relative, so that they can be moved together. */
   private String normalized(String store, ClusterDir dir) {
     if (store.matches("s3://[^/@:]+(/.*)?")) {
-      return store.replaceFirst("/+$", "");
+      return withoutSlash(store);
     }
     if (store.isBlank() || store.matches("\\w+:/.*")) {
       throw usage("--object-store must be a directory or s3://BUCKET/PREFIX, without credentials");

@@ -5,6 +5,7 @@ import io.pika.cli.command.ExitCode;
 import io.pika.cli.command.Libraries;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.local.ClusterDir;
+import io.pika.cli.local.Endpoints;
 import io.pika.cli.local.EtcdSetup;
 import io.pika.cli.local.LocalCluster;
 import io.pika.cli.local.LocalTrouble;
@@ -15,6 +16,8 @@ import io.pika.cli.local.StoreSetup;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Progress;
 import io.pika.cli.show.Screen;
+import io.pika.cli.standalone.StandaloneFile;
+import io.pika.cli.standalone.StandaloneSettings;
 import io.pika.cli.startup.Startup;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,6 +45,7 @@ import picocli.CommandLine.Spec;
         "  ./pika up --serverless      # also a gateway and a compute pool",
         "  ./pika up --nodes 5         # also adds nodes to a running cluster",
         "  ./pika up --serverless --object-store s3://bucket/pika",
+        "  ./pika up --standalone --recover --object-store s3://bucket/pika --master-key-file master.key",
         "  ./pika up --etcd http://127.0.0.1:2379 --managers 3",
         "  ./pika up --dir /tmp/second --base-port 9420"})
 public final class UpCommand implements Callable<Integer> {
@@ -59,6 +63,9 @@ public final class UpCommand implements Callable<Integer> {
   @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "180", description = "Maximum time to wait for the cluster. Default: ${DEFAULT-VALUE}.") private int timeoutSeconds;
 
   @Option(names = "--master-key-file", paramLabel = "FILE", description = "Use this master key, such as that of a cluster to recover. Remembered. Default: a new cluster generates master.key in its directory.") private @Nullable Path masterKeyFile;
+
+  @Option(names = "--recover", arity = "0..1", fallbackValue = "", paramLabel = "ID", description = "Bring back a standalone server that has lost its disk, from its object store and master key, and read every table."
+      + " The lost server must not be running. Give its ID if the store holds several.") private @Nullable String recover;
 
   @Mixin private final ServerlessUpOptions serverless = new ServerlessUpOptions();
 
@@ -82,8 +89,13 @@ public final class UpCommand implements Callable<Integer> {
       if (description.serverless() != null || !description.store().equals(StoreSetup.DEFAULT)) {
         Libraries.quiet();
       }
+      cluster.refuseForeground();
       if (masterKeyFile != null) {
         cluster.useMasterKey(masterKeyFile, description);
+      }
+      DiskRecovery recovery = new DiskRecovery(cluster, description, screen);
+      if (recover != null) {
+        recovery.prepare(recover);
       }
       List<Member.Fixed> missing = cluster.missing(description);
       if (missing.isEmpty()) {
@@ -92,9 +104,17 @@ public final class UpCommand implements Callable<Integer> {
         screen.hint("the cluster is already running; starting "
             + missing.stream().map(Member::name).collect(Collectors.joining(", ")));
       }
+      for (Member member : description.members()) {
+        cluster.staleSettings(member).ifPresent(warning -> screen.hint("warning: " + warning));
+      }
       try (Progress progress = new Progress(screen)) {
         new Startup(cluster, progress, Duration.ofSeconds(timeoutSeconds)).run(description)
             .forEach(warning -> screen.hint("warning: " + warning));
+      }
+      if (recover != null) {
+        recovery.run(recover, Duration.ofSeconds(timeoutSeconds));
+      } else {
+        recovery.advice().ifPresent(warning -> screen.hint("warning: " + warning));
       }
       screen.hint(String.format("up in %.1f s; data, logs and settings are in %s",
           (System.nanoTime() - began) / NANOS,
@@ -108,6 +128,13 @@ public final class UpCommand implements Callable<Integer> {
   private ClusterDir.Description describe(LocalCluster cluster) throws IOException, LocalTrouble {
     Optional<ClusterDir.Description> found = cluster.dir().description();
     boolean standalone = serverless.isStandalone(found.orElse(null));
+    if (standalone) {
+      StandaloneFile file = StandaloneFile.read(cluster.dir());
+      basePort = file.merge(StandaloneSettings.PORT, file.get(StandaloneSettings.PORT), "--base-port", basePort);
+      serverless.include(file, cluster.dir());
+    } else if (recover != null) {
+      throw usage("--recover needs --standalone; for a cluster, run ./pika recover and ./pika meta recover");
+    }
     int wantedNodes = nodes != null
         ? nodes
         : found.map(ClusterDir.Description::nodes).filter(count -> count > 0).orElse(DEFAULT_NODES);
@@ -197,7 +224,7 @@ public final class UpCommand implements Callable<Integer> {
     Ports ports = description.ports();
     String where = dir == null ? "" : " --dir " + dir;
     screen.say("");
-    screen.say("Console: " + description.managerUrls().getFirst() + " (log in with the token in "
+    screen.say("Console: " + new Endpoints(cluster.dir(), description).managers().getFirst() + " (log in with the token in "
         + cluster.dir().adminToken() + ")");
     if (cluster.dir().masterKey().exists()) {
       screen.say("Master key: " + cluster.dir().masterKey().path()

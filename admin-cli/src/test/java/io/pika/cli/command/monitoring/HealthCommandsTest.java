@@ -75,6 +75,20 @@ final class HealthCommandsTest {
   }
 
   @Test
+  void doctorFailsBeforeAnAlertFires() throws IOException {
+    try (FakeManager starting = new FakeManager()) {
+      starting.otherwise = "{}";
+      starting.answer("GET /nodes", 200, """
+          {"nodes": [{"id": 1, "state": "alive", "roles": ["wal", "storage"]}]}""")
+          .answer("GET /serverless", 200, """
+              {"walGroups": [{"id": 1, "state": "unavailable"}], "storage": [{"id": 1, "state": "alive"}]}""");
+      assertThat(run("doctor --manager " + starting.url())).isEqualTo(ExitCode.FAILED);
+    }
+    assertThat(output.toString()).containsPattern("fail +WAL +group 1 is unavailable")
+        .containsPattern("fail +store +no storage server has checked");
+  }
+
+  @Test
   void restartNamesTheNodeThatItCannotRestart() {
     manager.answer("POST /nodes/6/restart?dry-run=true", 200, """
         {"slots": 1, "waiting": [{"table": "shop", "slots": 1}]}""");

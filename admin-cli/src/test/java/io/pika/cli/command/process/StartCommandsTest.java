@@ -6,7 +6,9 @@ import io.pika.cli.command.ExitCode;
 import io.pika.cli.command.InProcessCli;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.EtcdSetup;
+import io.pika.cli.local.ServerlessSetup;
 import io.pika.cli.local.StartCache;
+import io.pika.core.process.LocalProcess;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -111,6 +113,44 @@ class StartCommandsTest {
         new SecureRandom());
     assertMisuse("cannot change", "up --etcd http://127.0.0.1:2");
     assertMisuse("cannot change", "up --managers 2");
+  }
+
+  @Test
+  void standaloneSettingsAreNeverOverriddenSilently() throws IOException {
+    Path file = Files.createDirectories(home.resolve(".pika/etc")).resolve("standalone.yaml");
+    for (List<String> row : List.of(List.of("port: 9620", "--base-port=9420", "contradicts port"),
+        List.of("object-store: mine", "--object-store=other", "contradicts object-store"),
+        List.of("s3-endpoint: http://127.0.0.1:1", "--s3-endpoint=http://127.0.0.1:2", "contradicts s3-endpoint"),
+        List.of("storage-cache: 1gb", "--storage-cache=2gb", "contradicts storage-cache"),
+        List.of("compute-cache: 1gb", "--compute-cache=2gb", "contradicts compute-cache"),
+        List.of("dir: elsewhere", "--timeout=1", "dir names another directory"),
+        List.of("memory: lots", "--timeout=1", "standalone.yaml:1: memory"))) {
+      Files.writeString(file, row.get(0) + "\n");
+      assertThat(run("up", "--standalone", row.get(1))).as(row.get(0)).isEqualTo(ExitCode.FAILED);
+      assertThat(output.toString()).contains(row.get(2));
+    }
+    assertThat(home.resolve(".pika/cluster.json")).doesNotExist();
+  }
+
+  @Test
+  void recoveryFromAnEmptyStoreStartsNothing() throws IOException {
+    assertMisuse("--recover needs --standalone", "up --recover");
+    Path store = Files.createDirectories(home.resolve("store"));
+    assertThat(run("up", "--standalone", "--recover", "--object-store=" + store)).isEqualTo(ExitCode.FAILED);
+    assertThat(output.toString()).contains("has no data of an earlier server");
+    assertThat(home.resolve(".pika/cluster.json")).doesNotExist();
+  }
+
+  @Test
+  void foregroundServerIsNeitherPurgedNorReportedAsStopped() throws IOException {
+    ClusterDir dir = new ClusterDir(home.resolve(".pika"));
+    dir.prepare(ClusterDir.Description.standalone(9420, ServerlessSetup.DEFAULT), new SecureRandom());
+    LocalProcess.of(ProcessHandle.current()).write(dir.serverProcessFile());
+    assertThat(run("down", "--purge", "--yes")).isEqualTo(ExitCode.FAILED);
+    assertThat(output.toString()).contains("runs in the foreground");
+    assertThat(run("up")).isEqualTo(ExitCode.FAILED);
+    assertThat(output.toString()).contains("runs in the foreground");
+    assertThat(dir.secret()).exists();
   }
 
   private List<String> server(String... arguments) {
