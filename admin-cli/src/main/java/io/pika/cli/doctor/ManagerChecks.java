@@ -58,7 +58,8 @@ public final class ManagerChecks {
     if (groups.isEmpty()) {
       return Finding.fail("WAL", "there is no WAL group, so no serverless table can be created", advice);
     }
-    List<ServerlessBody.WalGroup> unhealthy = groups.stream().filter(group -> !group.state().equals("healthy"))
+    List<ServerlessBody.WalGroup> unhealthy = groups.stream()
+        .filter(group -> !group.state().equals("healthy"))
         .toList();
     if (unhealthy.isEmpty()) {
       return Finding.ok("WAL", "every group has a leader and all its members");
@@ -70,7 +71,8 @@ public final class ManagerChecks {
         : Finding.fail("WAL", message, advice);
   }
 
-  private Finding objectStore(List<ServerlessBody.Storage> servers) throws ApiException, InterruptedException {
+  private Finding objectStore(List<ServerlessBody.Storage> servers)
+      throws ApiException, InterruptedException {
     List<ServerlessBody.Storage> checked = servers.stream()
         .filter(server -> server.state().equals("alive") && !server.objectStore().isEmpty()).toList();
     if (checked.isEmpty()) {

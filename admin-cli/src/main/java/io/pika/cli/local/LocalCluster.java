@@ -71,7 +71,8 @@ public final class LocalCluster {
     boolean stale = running(member).isPresent() && Files.exists(file)
         && Files.getLastModifiedTime(file).compareTo(Files.getLastModifiedTime(dir.processFile(member))) > 0;
     return stale
-        ? Optional.of(file + " has changed since " + member.name() + " started, and applies at its next start")
+        ? Optional
+            .of(file + " has changed since " + member.name() + " started, and applies at its next start")
         : Optional.empty();
   }
 

@@ -109,12 +109,15 @@ public final class StandaloneMain {
       throw new LocalTrouble("a server already runs in " + dir.root() + ", as process " + other.get().pid());
     }
     if (dir.description().isEmpty() && !description.store().equals(StoreSetup.DEFAULT)) {
-      ObjectStoreCheck store = new ObjectStoreCheck(dir, description.store(), node.get(NodeSettings.S3_REGION),
+      ObjectStoreCheck store = new ObjectStoreCheck(dir, description.store(),
+          node.get(NodeSettings.S3_REGION),
           node.get(NodeSettings.S3_CA_FILE));
       store.verifyForTables();
       if (!store.clusters(ObjectStoreCheck.UNCHANGED).isEmpty()) {
-        LOG.warn("{} has the data of another server, but this one starts empty. After a lost disk, stop it and"
-            + " run pika up --standalone --recover on an empty directory", description.store().location(dir));
+        LOG.warn(
+            "{} has the data of another server, but this one starts empty. After a lost disk, stop it and"
+                + " run pika up --standalone --recover on an empty directory",
+            description.store().location(dir));
       }
     }
   }

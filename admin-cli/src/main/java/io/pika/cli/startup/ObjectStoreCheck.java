@@ -30,7 +30,8 @@ import java.util.regex.Pattern;
  */
 public record ObjectStoreCheck(ClusterDir dir, StoreSetup setup, String region, Path caFile) {
   public static final String UNCHANGED = "Nothing was changed.";
-  private static final Pattern CLUSTER_DIRECTORY = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/");
+  private static final Pattern CLUSTER_DIRECTORY = Pattern
+      .compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/");
   private static final int MAX_HEADER_BYTES = 4096;
 
   private interface Request<T> {
@@ -113,7 +114,8 @@ public record ObjectStoreCheck(ClusterDir dir, StoreSetup setup, String region, 
   private static String keyError(ObjectStore store, String header, MasterKeys masters)
       throws ObjectStoreException {
     try {
-      masters.checkCovers(MetadataBackupHeader.parseFrom(store.get(header, 0, MAX_HEADER_BYTES)).getKeyring());
+      masters
+          .checkCovers(MetadataBackupHeader.parseFrom(store.get(header, 0, MAX_HEADER_BYTES)).getKeyring());
       return "";
     } catch (KeyException wrong) {
       return String.valueOf(wrong.getMessage());

@@ -109,7 +109,8 @@ public final class Startup {
   private List<String> awaitClassicNodes(ClusterDir.Description wanted)
       throws IOException, LocalTrouble, ApiException, InterruptedException {
     List<String> unchecked = List.of(
-        "cannot ask the manager whether it accepts the nodes: no valid token in " + cluster.dir().adminToken());
+        "cannot ask the manager whether it accepts the nodes: no valid token in "
+            + cluster.dir().adminToken());
     if (!Files.isReadable(cluster.dir().adminToken())) {
       return unchecked;
     }

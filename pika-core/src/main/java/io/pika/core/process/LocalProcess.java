@@ -77,7 +77,9 @@ public record LocalProcess(long pid, long startedAtMs, @Nullable String start) {
     try {
       String text = Files.readString(file);
       // The file is not synced, so a power failure can leave it empty or full of zeros.
-      return text.chars().allMatch(each -> each == 0) ? Optional.empty() : JSON.readValue(text, LocalProcess.class).handle();
+      return text.chars().allMatch(each -> each == 0)
+          ? Optional.empty()
+          : JSON.readValue(text, LocalProcess.class).handle();
     } catch (NoSuchFileException none) {
       return Optional.empty();
     } catch (JacksonException damaged) {

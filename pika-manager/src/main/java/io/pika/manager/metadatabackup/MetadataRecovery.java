@@ -95,7 +95,8 @@ public final class MetadataRecovery {
     for (AccountRecord account : accounts) {
       if (state.access().account(account.name()) == null) {
         decisions.decide(
-            new AccessRequest.PutAccount(account.name(), account.role(), account.passwordHash(), Expected.ANY));
+            new AccessRequest.PutAccount(account.name(), account.role(), account.passwordHash(),
+                Expected.ANY));
       }
     }
     matchTables();
@@ -114,7 +115,8 @@ public final class MetadataRecovery {
     }
     TenantRecord local = state.tenant(tenant.name());
     if (local == null || local.deleting() || local.createdAtMs() != tenant.createdAtMs()) {
-      problems.add("tenant " + tenant.name() + " and its tokens and accounts are left out: the name is taken");
+      problems
+          .add("tenant " + tenant.name() + " and its tokens and accounts are left out: the name is taken");
       return;
     }
     owners.add(tenant.name());
@@ -126,7 +128,8 @@ public final class MetadataRecovery {
       for (AttachmentKind kind : SharedDatabases.KINDS) {
         int holder = Tenant.serverScope(local.id());
         if (state.attachments(holder, kind).isEmpty()) {
-          attachments.set(holder, kind, SharedDatabases.contents(lost, Tenant.serverScope(tenant.id()), kind));
+          attachments.set(holder, kind,
+              SharedDatabases.contents(lost, Tenant.serverScope(tenant.id()), kind));
         }
       }
     }
@@ -146,7 +149,8 @@ public final class MetadataRecovery {
           && isOwned(table.name())) {
         TableRecord local = bySource.get(table.asServerless().storage().prefix());
         if (local == null) {
-          problems.add("table " + table.name() + " is in the metadata backup, but has not been recovered. If the"
+          problems.add("table " + table.name()
+              + " is in the metadata backup, but has not been recovered. If the"
               + " object store does not list it, it was dropped after that backup, or its objects are lost");
         } else {
           copyPolicy(table, local);
@@ -158,7 +162,8 @@ public final class MetadataRecovery {
   private void copyPolicy(TableRecord source, TableRecord local) throws InterruptedException {
     Bytes policy = SharedDatabases.contents(lost, source.id(), AttachmentKind.BACKUP)
         .get(BackupAttachments.POLICY);
-    Map<String, Bytes> own = new TreeMap<>(SharedDatabases.contents(state, local.id(), AttachmentKind.BACKUP));
+    Map<String, Bytes> own = new TreeMap<>(
+        SharedDatabases.contents(state, local.id(), AttachmentKind.BACKUP));
     if (policy != null && own.putIfAbsent(BackupAttachments.POLICY, policy) == null) {
       attachments.set(local.id(), AttachmentKind.BACKUP, own);
     }

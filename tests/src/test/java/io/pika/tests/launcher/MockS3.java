@@ -87,7 +87,8 @@ final class MockS3 implements AutoCloseable {
   private void list(HttpExchange exchange) throws IOException {
     Map<String, String> query = Stream.of(exchange.getRequestURI().getRawQuery().split("&", -1))
         .map(pair -> (pair + "=").split("=", -1))
-        .collect(Collectors.toMap(pair -> pair[0], pair -> URLDecoder.decode(pair[1], StandardCharsets.UTF_8)));
+        .collect(
+            Collectors.toMap(pair -> pair[0], pair -> URLDecoder.decode(pair[1], StandardCharsets.UTF_8)));
     String prefix = query.getOrDefault("prefix", "");
     List<String> keys = objects.tailMap(query.getOrDefault("start-after", ""), false).keySet().stream()
         .filter(key -> key.startsWith(prefix)).toList();

@@ -185,7 +185,8 @@ class StandaloneBucketIT {
   /** The successor's tables are the ones to recover, and a data object that cannot be read must not pass. */
   private void recoverAgainAfterDamage(MinioServer minio, String key) throws Exception {
     List<Path> data = objects().keySet().stream().filter(file -> file.toString().contains("/tables/"))
-        .map(Path::getParent).filter(object -> object.toString().matches(".*\\.(pack|delta)")).distinct().toList();
+        .map(Path::getParent).filter(object -> object.toString().matches(".*\\.(pack|delta)")).distinct()
+        .toList();
     assertThat(data).isNotEmpty();
     Path aside = Files.createDirectories(temporary.resolve("aside"));
     for (Path object : data) {

@@ -160,7 +160,8 @@ public final class MetaCommands implements Runnable {
       @Parameters(paramLabel = "CLUSTER", description = "ID of the lost cluster, with which its prefixes in ./pika recover --list begin.") String cluster)
       throws IOException, ApiException, InterruptedException {
     Screen screen = output.screen(surroundings);
-    JsonNode result = manager.api(surroundings).order("POST", "/recovery/metadata", Map.of("cluster", cluster));
+    JsonNode result = manager.api(surroundings).order("POST", "/recovery/metadata",
+        Map.of("cluster", cluster));
     screen.done(result, "this cluster has " + Cells.count(result.path("tenants").asInt(), "tenants") + ", "
         + Cells.count(result.path("tokens").asInt(), "tokens") + " and "
         + Cells.count(result.path("accounts").asInt(), "accounts") + " from the backup of "

@@ -77,13 +77,14 @@ final class DiskRecovery {
       return Optional.empty();
     }
     String endpoint = description.store().s3Endpoint();
-    return Optional.of(location + " has the data of another server or cluster, which this one leaves untouched.\n"
-        + (description.isStandalone()
-            ? "  To get it back after a lost disk, run ./pika down, and then:\n"
-                + "  ./pika up --standalone --recover --object-store " + location
-                + (endpoint.isEmpty() ? "" : " --s3-endpoint " + endpoint)
-                + " --master-key-file ITS_KEY --dir EMPTY_DIRECTORY"
-            : "  To see what can be recovered: ./pika recover --list"));
+    return Optional
+        .of(location + " has the data of another server or cluster, which this one leaves untouched.\n"
+            + (description.isStandalone()
+                ? "  To get it back after a lost disk, run ./pika down, and then:\n"
+                    + "  ./pika up --standalone --recover --object-store " + location
+                    + (endpoint.isEmpty() ? "" : " --s3-endpoint " + endpoint)
+                    + " --master-key-file ITS_KEY --dir EMPTY_DIRECTORY"
+                : "  To see what can be recovered: ./pika recover --list"));
   }
 
   /** Fails before anything is started if there is nothing to recover, or if the master key is not the right one. */
@@ -92,9 +93,11 @@ final class DiskRecovery {
       return;
     }
     keyErrors.putAll(ObjectStoreCheck.of(cluster.dir(), description).keyErrors(masterKeys()));
-    List<String> ids = keyErrors.keySet().stream().filter(id -> chosen.isEmpty() || id.equals(chosen)).toList();
+    List<String> ids = keyErrors.keySet().stream().filter(id -> chosen.isEmpty() || id.equals(chosen))
+        .toList();
     if (ids.isEmpty()) {
-      throw new LocalTrouble(location + " has no data of " + (chosen.isEmpty() ? "an earlier server" : chosen),
+      throw new LocalTrouble(
+          location + " has no data of " + (chosen.isEmpty() ? "an earlier server" : chosen),
           List.of("Nothing was started. Give the lost server's --object-store, including the prefix."));
     }
     LostServers servers = new LostServers(location, keyErrors);
@@ -115,7 +118,8 @@ final class DiskRecovery {
   }
 
   /** Call it after {@link #prepare}, once the server is ready. The timeout applies to each table. */
-  void run(String chosen, Duration timeout) throws IOException, LocalTrouble, ApiException, InterruptedException {
+  void run(String chosen, Duration timeout)
+      throws IOException, LocalTrouble, ApiException, InterruptedException {
     if (isDone(chosen)) {
       screen.hint("this server was recovered before; --recover has changed nothing");
       return;
@@ -130,7 +134,8 @@ final class DiskRecovery {
       LostServers servers = new LostServers(location, keyErrors);
       String source = chosen.isEmpty() ? servers.choose(listed) : chosen;
       LostServers.owners(listed).stream().filter(id -> !servers.hasKey(id))
-          .forEach(id -> screen.hint("warning: the tables of " + id + " need another master key, and are left out"));
+          .forEach(id -> screen
+              .hint("warning: the tables of " + id + " need another master key, and are left out"));
       List<JsonNode> recovered = recoverTables(api, start(api, listed, chosen), source, timeout);
       if (problems.isEmpty()) {
         recoverMetadata(api, source, progress);
@@ -143,7 +148,8 @@ final class DiskRecovery {
       }
       if (!problems.isEmpty()) {
         List<String> details = new ArrayList<>(problems.stream().map(TextTable::clean).toList());
-        details.add("The server keeps running with what was recovered. Correct this, and repeat the command.");
+        details
+            .add("The server keeps running with what was recovered. Correct this, and repeat the command.");
         throw new LocalTrouble("the recovery is incomplete", details);
       }
       LocalFiles.replace(stateFile, DONE + source + "\n");
@@ -171,7 +177,8 @@ final class DiskRecovery {
     return text(table, "status").equals("damaged");
   }
 
-  private List<JsonNode> recoverTables(ManagerApi api, List<JsonNode> started, String source, Duration timeout)
+  private List<JsonNode> recoverTables(ManagerApi api, List<JsonNode> started, String source,
+      Duration timeout)
       throws InterruptedException {
     List<JsonNode> recovered = new ArrayList<>();
     for (JsonNode table : started.stream().filter(each -> text(each, "clusterId").equals(source)).toList()) {
@@ -210,7 +217,8 @@ final class DiskRecovery {
     progress.waiting("reading " + name);
     try {
       String read = new KeyScan(api, name).run();
-      progress.done(name + ": " + read + "; " + (reaches.isEmpty() ? "no write was uploaded" : "has the writes up to " + reaches));
+      progress.done(name + ": " + read + "; "
+          + (reaches.isEmpty() ? "no write was uploaded" : "has the writes up to " + reaches));
     } catch (ApiException unreadable) {
       problems.add(label(table) + " cannot be read: " + unreadable.getMessage());
     }

@@ -20,7 +20,8 @@ record LostServers(String location, Map<String, String> keyErrors) {
 
   LocalTrouble wrongKey(String id) {
     return new LocalTrouble("cannot decrypt the data of " + id + ": " + keyErrors.get(id),
-        List.of("Nothing was recovered. Give your copy of the lost server's master.key with --master-key-file."));
+        List.of(
+            "Nothing was recovered. Give your copy of the lost server's master.key with --master-key-file."));
   }
 
   /** The one server whose tables no other has taken over. Takes the entries of {@code GET /recovery}, and never guesses. */

@@ -69,7 +69,8 @@ final class ServerlessUpOptions {
     Setting<String> store = StandaloneSettings.OBJECT_STORE;
     objectStore = file.merge(store,
         file.get(store).map(String::strip).filter(text -> !text.isEmpty())
-            .map(text -> location(text.matches("\\w+:/.*") ? text : dir.root().resolve(text).toString(), dir)),
+            .map(
+                text -> location(text.matches("\\w+:/.*") ? text : dir.root().resolve(text).toString(), dir)),
         "--object-store", objectStore == null ? null : location(objectStore, dir));
     s3Endpoint = file.merge(NodeSettings.S3_ENDPOINT,
         file.get(NodeSettings.S3_ENDPOINT).map(ServerlessUpOptions::withoutSlash), "--s3-endpoint",

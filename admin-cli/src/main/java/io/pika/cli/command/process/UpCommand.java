@@ -130,7 +130,8 @@ public final class UpCommand implements Callable<Integer> {
     boolean standalone = serverless.isStandalone(found.orElse(null));
     if (standalone) {
       StandaloneFile file = StandaloneFile.read(cluster.dir());
-      basePort = file.merge(StandaloneSettings.PORT, file.get(StandaloneSettings.PORT), "--base-port", basePort);
+      basePort = file.merge(StandaloneSettings.PORT, file.get(StandaloneSettings.PORT), "--base-port",
+          basePort);
       serverless.include(file, cluster.dir());
     } else if (recover != null) {
       throw usage("--recover needs --standalone; for a cluster, run ./pika recover and ./pika meta recover");
@@ -224,7 +225,8 @@ public final class UpCommand implements Callable<Integer> {
     Ports ports = description.ports();
     String where = dir == null ? "" : " --dir " + dir;
     screen.say("");
-    screen.say("Console: " + new Endpoints(cluster.dir(), description).managers().getFirst() + " (log in with the token in "
+    screen.say("Console: " + new Endpoints(cluster.dir(), description).managers().getFirst()
+        + " (log in with the token in "
         + cluster.dir().adminToken() + ")");
     if (cluster.dir().masterKey().exists()) {
       screen.say("Master key: " + cluster.dir().masterKey().path()

@@ -80,8 +80,9 @@ final class HealthCommandsTest {
       starting.otherwise = "{}";
       starting.answer("GET /nodes", 200, """
           {"nodes": [{"id": 1, "state": "alive", "roles": ["wal", "storage"]}]}""")
-          .answer("GET /serverless", 200, """
-              {"walGroups": [{"id": 1, "state": "unavailable"}], "storage": [{"id": 1, "state": "alive"}]}""");
+          .answer("GET /serverless", 200,
+              """
+                  {"walGroups": [{"id": 1, "state": "unavailable"}], "storage": [{"id": 1, "state": "alive"}]}""");
       assertThat(run("doctor --manager " + starting.url())).isEqualTo(ExitCode.FAILED);
     }
     assertThat(output.toString()).containsPattern("fail +WAL +group 1 is unavailable")

@@ -12,7 +12,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Which server {@code up --recover} chooses when a bucket has the data of several. */
 class LostServersTest {
-  private final LostServers servers = new LostServers("s3://b", Map.of("a", "", "b", "", "c", "wrong master key"));
+  private final LostServers servers = new LostServers("s3://b",
+      Map.of("a", "", "b", "", "c", "wrong master key"));
 
   private static JsonNode table(String server, String status, int hour) {
     return JsonMapper.shared().createObjectNode().put("name", "acme/db0").put("clusterId", server)
@@ -21,18 +22,21 @@ class LostServersTest {
 
   @Test
   void theSuccessorOfARecoveredServerIsChosen() throws LocalTrouble {
-    assertThat(servers.choose(List.of(table("a", "superseded", 1), table("b", "recoverable", 1)))).isEqualTo("b");
+    assertThat(servers.choose(List.of(table("a", "superseded", 1), table("b", "recoverable", 1))))
+        .isEqualTo("b");
   }
 
   @Test
   void anOldRehearsalNeverPassesForTheServer() {
-    assertThatThrownBy(() -> servers.choose(List.of(table("a", "superseded", 2), table("b", "recoverable", 1))))
+    assertThatThrownBy(
+        () -> servers.choose(List.of(table("a", "superseded", 2), table("b", "recoverable", 1))))
         .hasMessage("server a was recovered as b, but has written to acme/db0 since");
   }
 
   @Test
   void twoServersNeedAChoice() {
-    assertThatThrownBy(() -> servers.choose(List.of(table("a", "name-taken", 1), table("b", "name-taken", 2))))
+    assertThatThrownBy(
+        () -> servers.choose(List.of(table("a", "name-taken", 1), table("b", "name-taken", 2))))
         .hasMessageContaining("several servers: a, b");
   }
 

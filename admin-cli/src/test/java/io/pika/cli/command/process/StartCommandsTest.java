@@ -120,7 +120,8 @@ class StartCommandsTest {
     Path file = Files.createDirectories(home.resolve(".pika/etc")).resolve("standalone.yaml");
     for (List<String> row : List.of(List.of("port: 9620", "--base-port=9420", "contradicts port"),
         List.of("object-store: mine", "--object-store=other", "contradicts object-store"),
-        List.of("s3-endpoint: http://127.0.0.1:1", "--s3-endpoint=http://127.0.0.1:2", "contradicts s3-endpoint"),
+        List.of("s3-endpoint: http://127.0.0.1:1", "--s3-endpoint=http://127.0.0.1:2",
+            "contradicts s3-endpoint"),
         List.of("storage-cache: 1gb", "--storage-cache=2gb", "contradicts storage-cache"),
         List.of("compute-cache: 1gb", "--compute-cache=2gb", "contradicts compute-cache"),
         List.of("dir: elsewhere", "--timeout=1", "dir names another directory"),

@@ -39,7 +39,9 @@ public final class StoreHealth {
   }
 
   /** Until this is true, the absence of an error says nothing about the store. */
-  public boolean isChecked() { return firstResult.isDone(); }
+  public boolean isChecked() {
+    return firstResult.isDone();
+  }
 
   /** Runs the listener, which must not block, once the store has passed or failed its first check. */
   public void onFirstCheck(Runnable listener) {
@@ -63,6 +65,7 @@ public final class StoreHealth {
     }).orElse(hasTables);
     return ready
         ? Optional.empty()
-        : Optional.of("the object store to pass its check" + last.map(failed -> ": " + failed.cause()).orElse(""));
+        : Optional
+            .of("the object store to pass its check" + last.map(failed -> ": " + failed.cause()).orElse(""));
   }
 }

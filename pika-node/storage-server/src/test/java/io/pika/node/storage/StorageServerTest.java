@@ -262,7 +262,8 @@ class StorageServerTest {
       unblocked.join();
       FakeObjectStore.refuse(method, key);
     };
-    topology.apply(new TopologyChange(topology.version() + 1, true, List.of(), List.of(), List.of(), List.of()));
+    topology
+        .apply(new TopologyChange(topology.version() + 1, true, List.of(), List.of(), List.of(), List.of()));
     GuardedObjectStore guarded = new GuardedObjectStore(store, ManualServer.CLUSTER, topology,
         GuardedObjectStore.Witness.NONE);
     StorageServer server = StorageServer.start(new StorageServer.Options(1, ManualServer.CLUSTER,
@@ -275,7 +276,8 @@ class StorageServerTest {
     assertThat(blocker.get()).contains("to pass its check");
 
     unblocked.complete(true);
-    await(() -> status(server).getError().contains("store is down") && blocker.get().contains("store is down"));
+    await(
+        () -> status(server).getError().contains("store is down") && blocker.get().contains("store is down"));
     enter(model, Phase.SUSPENDED);
     assertThat(blocker.get()).as("a table shows that the store has worked").isEmpty();
 
