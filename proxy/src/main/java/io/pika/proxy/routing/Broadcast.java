@@ -33,7 +33,8 @@ final class Broadcast {
       case COMPACT, COMPACTRANGE -> everywhere(call, result -> sink.reply(allOk(result)));
       case DBSIZE -> count(call, sink);
       case FLUSHDB, FLUSHALL -> everywhere(call, result -> sink.reply(allOk(result)));
-      case KEYS, PKSEARCH -> everywhere(call, result -> sink.reply(concatenated(result)));
+      case KEYS -> everywhere(call, result -> sink.reply(keys(result, protocol)));
+      case PKSEARCH -> everywhere(call, result -> sink.reply(concatenated(result)));
       case RANDOMKEY -> everywhere(call.with(Command.DBSIZE),
           result -> new RandomKeyWalk(ranges, call, random, sink).start(result));
       case SCAN -> new ScanWalk(ranges, call, sink).start();
@@ -116,6 +117,26 @@ final class Broadcast {
   private static Reply allOk(EveryRange.Result result) {
     Reply error = Merge.firstError(result.replies(), true);
     return error == null ? Merge.allOk(result.replies()) : error;
+  }
+
+  private Reply keys(EveryRange.Result result, int protocol) {
+    Reply error = Merge.firstError(result.replies(), false);
+    if (error != null) {
+      return error;
+    }
+    if (result.parts().size() == 1 && result.replies().getFirst() instanceof Reply.InPieces streamed) {
+      return streamed;
+    }
+    JoinedArrays keys = new JoinedArrays();
+    boolean sound = true;
+    for (Reply part : result.replies()) {
+      sound &= keys.add(part);
+    }
+    if (sound && !result.tooLong()) {
+      return keys.join(protocol);
+    }
+    keys.release();
+    return sound ? RouterOptions.replyTooLong(options.maxReplyBytes()) : ReplyReader.NONSENSE;
   }
 
   private Reply concatenated(EveryRange.Result result) {

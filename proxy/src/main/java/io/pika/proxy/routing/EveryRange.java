@@ -211,7 +211,9 @@ final class EveryRange implements RangeRouter.Answers {
 
   private void collect(int from, int to, Reply reply) {
     parts.add(new Part(from, to, reply));
-    if (reply instanceof Reply.Array(List<Reply> items)) {
+    if (reply instanceof Reply.Raw keys) {
+      bytes += keys.bytes().readableBytes();
+    } else if (reply instanceof Reply.Array(List<Reply> items)) {
       for (Reply item : items) {
         bytes += ELEMENT_BYTES + switch (item) {
           case Reply.Raw raw -> raw.bytes().readableBytes();

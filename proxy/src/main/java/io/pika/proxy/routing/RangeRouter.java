@@ -16,6 +16,7 @@ import io.pika.proxy.protocol.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ final class RangeRouter {
   private final RouterStats stats;
   private final Activator activator;
   private final RequestIds ids;
+  private final AtomicInteger keyLists = new AtomicInteger();
 
   RangeRouter(int self, Topology topology, LocalExecutor local, Upstream upstream, PeerTimer timer,
       Retries retries, RouterOptions options, RouterStats stats, Activator activator, RequestIds ids) {
@@ -72,7 +74,7 @@ final class RangeRouter {
   }
 
   interface Answers {
-    /** What the leader of these slots said; opened. Any thread, one call for each range asked. */
+    /** What the leader of these slots said; opened, unless it is the array of KEYS. Any thread, one call for each range asked. */
     void answered(int from, int to, Reply reply);
 
     /** The leader is another by now, and no longer one: ask for these slots again. */
@@ -166,7 +168,7 @@ final class RangeRouter {
     RequestTag repeatable = id != null || call.is(Command.PKPATTERNMATCHDEL)
         ? null
         : RequestId.repeatable(table);
-    Asked asked = new Asked(call.table(), range, id, repeatable != null || Outcomes.reads(request), answers);
+    Asked asked = new Asked(call, range, id, repeatable != null || Outcomes.reads(request), answers);
     if (range.leader() == self && table != null) {
       local.executeRange(table, range, request, call.protocol(), asked);
       return;
@@ -175,10 +177,14 @@ final class RangeRouter {
     ByteBuf command = request.retainedRaw();
     request.release();
     int timeoutMs = (int) Math.clamp(call.deadlineMs() - timer.nowMs(), 1, Integer.MAX_VALUE);
+    // A client number tells the leader that its reply goes to a client unchanged, and may therefore come in pieces.
+    int client = table != null && table.isServerless() && table.slots() == 1 && call.is(Command.KEYS)
+        ? 1 + Math.floorMod(keyLists.incrementAndGet(), PeerRequest.MAX_CLIENT)
+        : 0;
     upstream.send(range.leader(),
         new PeerRequest(call.table(), range.from(), range.to(), range.epoch(), PeerRequest.Order.NONE,
-            call.protocol(), timeoutMs, command, 0, id == null ? repeatable : id.tag()),
-        request.command() == Command.SYNC ? inPieces(call, range, timeoutMs, asked) : asked);
+            call.protocol(), timeoutMs, command, client, id == null ? repeatable : id.tag()),
+        call.is(Command.SYNC) || client != 0 ? inPieces(call, range, timeoutMs, asked) : asked);
   }
 
   private Upstream.Callback inPieces(Call call, SlotRange range, int timeoutMs, Asked asked) {
@@ -193,15 +199,15 @@ final class RangeRouter {
   }
 
   private final class Asked implements ReplySink, Refusable, Upstream.Callback {
-    private final int table;
+    private final Call call;
     private final SlotRange range;
     private final @Nullable RequestId id;
     private final boolean reads;
     private final Answers answers;
 
-    Asked(int table, SlotRange range, @Nullable RequestId id, boolean reads, Answers answers) {
+    Asked(Call call, SlotRange range, @Nullable RequestId id, boolean reads, Answers answers) {
       this.id = id;
-      this.table = table;
+      this.call = call;
       this.range = range;
       this.reads = reads;
       this.answers = answers;
@@ -209,7 +215,8 @@ final class RangeRouter {
 
     @Override
     public void reply(Reply reply) {
-      answers.answered(range.from(), range.to(), ReplyReader.open(reply));
+      boolean isKeyList = call.is(Command.KEYS) && ReplyReader.arrayLength(reply) >= 0;
+      answers.answered(range.from(), range.to(), isKeyList ? reply : ReplyReader.open(reply));
     }
 
     @Override
@@ -230,7 +237,7 @@ final class RangeRouter {
 
     private void askLater() {
       stats.retried().increment();
-      retries.later(table, range, options.maxBackOff().toMillis() / 4,
+      retries.later(call.table(), range, options.maxBackOff().toMillis() / 4,
           () -> answers.turnedBack(range.from(), range.to()));
     }
   }

@@ -17,6 +17,7 @@ public final class ReplyReader {
       .error("IOERR the slot's leader sent a malformed reply");
 
   private static final int MAX_LINE = 64 << 10;
+  private static final int MAX_SHORT_DIGITS = 9;
   /** The shortest element, a null of RESP3. */
   private static final int MIN_ELEMENT = 3;
   /** JSON.RESP of the deepest document, inside a transaction. */
@@ -51,6 +52,19 @@ public final class ReplyReader {
       return NONSENSE;
     } finally {
       bytes.release();
+    }
+  }
+
+  /** The number of items of an array, encoded or not, whose items are not checked; -1 for any other reply. Borrows it. */
+  static long arrayLength(Reply reply) {
+    if (!(reply instanceof Reply.Raw(ByteBuf bytes))) {
+      return reply instanceof Reply.Array(List<Reply> items) ? items.size() : -1;
+    }
+    try {
+      ReplyReader reader = new ReplyReader(bytes);
+      return reader.take() == '*' ? length(reader.number(), bytes.readableBytes() / MIN_ELEMENT) : -1;
+    } catch (NonsenseException e) {
+      return -1;
     }
   }
 
@@ -172,7 +186,18 @@ public final class ReplyReader {
     return (int) claimed;
   }
 
+  /** A hot path: it reads the length of every item, so a short number takes no allocation. */
   private long number() throws NonsenseException {
+    int start = at;
+    long value = 0;
+    byte next = take();
+    for (; next >= '0' && next <= '9' && at - start <= MAX_SHORT_DIGITS; next = take()) {
+      value = value * 10 + next - '0';
+    }
+    if (at - start > 1 && next == '\r' && take() == '\n') {
+      return value;
+    }
+    at = start;
     byte[] digits = line();
     try {
       return Long.parseLong(new String(digits, StandardCharsets.ISO_8859_1));

@@ -6,7 +6,6 @@ import io.pika.core.model.Table;
 import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.Reply;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +28,7 @@ final class ScanWalk implements RangeRouter.Answers {
 
   private final RangeRouter ranges;
   private final ReplySink sink;
-  private final List<Reply> found = new ArrayList<>();
+  private final JoinedArrays found = new JoinedArrays();
   private RangeRouter.Call call;
   /** Index of COUNT's value in the command; 0: not given. */
   private final int countAt;
@@ -148,12 +147,10 @@ final class ScanWalk implements RangeRouter.Answers {
       return;
     }
     Reply cursor = ReplyReader.open(pair.get(0));
-    Reply keys = ReplyReader.open(pair.get(1));
-    if (cursor instanceof Reply.Bulk(byte[] digits) && keys instanceof Reply.Array(List<Reply> items)) {
-      found.addAll(items);
+    if (found.add(pair.get(1)) && cursor instanceof Reply.Bulk(byte[] digits)) {
       goOn(cursor(digits), to);
     } else {
-      keys.release();
+      cursor.release();
       fail(ReplyReader.NONSENSE);
     }
   }
@@ -165,12 +162,12 @@ final class ScanWalk implements RangeRouter.Answers {
       finish(cursor);
     } else if (following < 0) {
       finish(0);
-    } else if (found.size() >= count || asked >= MAX_LEADERS) {
+    } else if (found.count() >= count || asked >= MAX_LEADERS) {
       finish((long) following << PLACE_BITS);
     } else {
       byte[][] next = withCursor((long) following << PLACE_BITS);
       if (countAt > 0) {
-        next[countAt] = ascii(count - found.size());
+        next[countAt] = ascii(count - found.count());
       }
       call = call.with(next);
       ask(following);
@@ -184,11 +181,12 @@ final class ScanWalk implements RangeRouter.Answers {
   }
 
   private void finish(long cursor) {
-    sink.reply(Reply.array(new Reply.Bulk(ascii(ranges.cursors().toClient(cursor))), new Reply.Array(found)));
+    sink.reply(
+        Reply.array(new Reply.Bulk(ascii(ranges.cursors().toClient(cursor))), found.join(call.protocol())));
   }
 
   private void fail(Reply error) {
-    found.forEach(Reply::release);
+    found.release();
     sink.reply(error);
   }
 

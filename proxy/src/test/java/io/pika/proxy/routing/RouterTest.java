@@ -187,6 +187,17 @@ final class RouterTest {
   }
 
   @Test
+  void keysAreMergedWithoutAnObjectForEach() {
+    FakeTable.spreadKeys(16).forEach(key -> table.keys.put(key, "x"));
+    List<Reply> replies = new ArrayList<>();
+    table.router.route(Objects.requireNonNull(table.topology.table(7)), Request.of("KEYS", "*"), 2, table,
+        replies::add);
+    table.timer.runAll();
+    assertThat(replies).singleElement().isInstanceOf(Reply.Raw.class);
+    replies.getFirst().release();
+  }
+
+  @Test
   void aRandomKeyIsOneOfTheKeys() {
     assertThat(table.ask("RANDOMKEY")).isEqualTo(Reply.NIL);
     table.keys.put(FakeTable.spreadKeys(16).get(9), "x");

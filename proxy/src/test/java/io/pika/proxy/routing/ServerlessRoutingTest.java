@@ -177,6 +177,24 @@ class ServerlessRoutingTest implements Upstream {
   }
 
   @Test
+  void theKeysOfATableWithOneSlotMayComeInPieces() {
+    Table table = new Table(TABLE + 1, "one", 1, TableState.READY, false, "", CrossSlot.REFUSE, Acks.NONE,
+        List.of(new SlotRange(0, 0, compute, compute, List.of(compute))), 0,
+        new Serverless(1, new Serverless.Storage(2, 1, "one/"), 0,
+            Serverless.Activation.of(Phase.ACTIVE, 0)));
+    topology.apply(
+        new TopologyChange(topology.version() + 1, false, List.of(), List.of(table), List.of(), List.of()));
+
+    router.route(table, request("KEYS *"), 2, local, replies::add);
+    sent.getFirst().callback()
+        .done(new PeerOutcome.Continues(1, Unpooled.copiedBuffer("*2\r\n", StandardCharsets.US_ASCII)));
+
+    assertThat(replies).singleElement().isInstanceOf(Reply.InPieces.class);
+    replies.getFirst().release();
+    assertThat(sent).as("the leader is told to discard the rest").hasSize(2);
+  }
+
+  @Test
   void finalRefusalFailsEveryRouteAtOnce() {
     managerReply = CompletableFuture
         .completedFuture(WakeTableReply.newBuilder().setRefusal("no pool").build());

@@ -17,6 +17,7 @@ import io.pika.node.store.api.KeyFilter;
 import io.pika.node.store.api.Notification;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.routing.ReplyReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -122,6 +123,7 @@ public final class EngineBench implements AutoCloseable, Leadership {
       case Reply.Simple simple -> "+" + simple.text();
       case Reply.Int number -> ":" + number.value();
       case Reply.Array array -> array.items().stream().map(EngineBench::text).toList().toString();
+      case Reply.Raw raw -> text(ReplyReader.open(raw));
       case null -> "null";
       default -> reply.toString();
     };
