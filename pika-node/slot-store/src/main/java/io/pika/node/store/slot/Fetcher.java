@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,10 @@ public final class Fetcher implements AutoCloseable {
   /** A key and its elements take fewer fetches. A command that takes more probably loops over similar keys. */
   private static final int FETCHES_BEFORE_READ_AHEAD = 4;
 
+  /** How much more a walk in pages gets at each miss, and up to what. */
+  private static final int PAGED_GROWTH = 8;
+  private static final long MAX_PAGED_BYTES = 32 << 20;
+
   private final RemoteReader engine;
   private final FetchLimits limits;
   private final Map<Source, FetchedRows> sources = new HashMap<>();
@@ -49,6 +54,8 @@ public final class Fetcher implements AutoCloseable {
   private final List<Runnable> calls = new ArrayList<>();
   private final Map<SlotState, Set<Bytes>> keyBatches = new HashMap<>();
   private final Set<RangeStart> missedRanges = new HashSet<>();
+  /** By the bound that it moves towards, the last miss of each walk of the current command. */
+  private final Map<RangeStart, LastMiss> walks = new HashMap<>();
   private long deadlineNanos;
   private long stopAtBytes;
   private int fetches;
@@ -67,6 +74,8 @@ public final class Fetcher implements AutoCloseable {
 
   private record RangeStart(Source source, Bytes key, KeyRange.Order order) {}
 
+  private record LastMiss(Bytes start, long bytes) {}
+
   public Fetcher(RemoteReader engine, FetchLimits limits) {
     this.engine = engine;
     this.limits = limits;
@@ -77,6 +86,7 @@ public final class Fetcher implements AutoCloseable {
   public void nextCommand() {
     deadlineNanos = System.nanoTime() + limits.timeout().toNanos();
     fetches = 0;
+    walks.clear();
   }
 
   /** For the current command. */
@@ -130,9 +140,27 @@ public final class Fetcher implements AutoCloseable {
     if (!span.isEmpty() && missedRanges.add(new RangeStart(source, start, span.order()))) {
       int doublings = isLarge() ? 0 : Math.min(fetches / 2, MAX_READ_AHEAD_DOUBLINGS);
       long enough = minBytes + (MIN_RANGE_BYTES << doublings);
+      long wanted = calls.isEmpty() ? withPagedGrowth(source, span, start, enough) : enough;
       FetchedRows rows = rows(source);
-      calls.add(() -> rows.fetchRange(span, () -> readRange(source, span, enough)));
+      calls.add(() -> rows.fetchRange(span, () -> readRange(source, span, enough, wanted)));
     }
+  }
+
+  /**
+   * A command that reads a collection in pages, such as ZUNIONSTORE, seeks for each one, so its iterators ask for little however far it has
+   * come. Without growth it would restart for every few pages, and do quadratic work.
+   */
+  private long withPagedGrowth(Source source, Span span, Bytes start, long enough) {
+    RangeStart walk = new RangeStart(source, Bytes.of(span.ascends() ? span.to() : span.from()),
+        span.order());
+    LastMiss last = walks.get(walk);
+    boolean isPaged = last != null && enough <= last.bytes
+        && Layout.ORDER.compare(start.array(), last.start.array()) * (span.ascends() ? 1 : -1) > 0;
+    long wanted = last != null && isPaged
+        ? Math.max(enough, Math.min(PAGED_GROWTH * last.bytes, MAX_PAGED_BYTES))
+        : enough;
+    walks.put(walk, new LastMiss(start, wanted));
+    return wanted;
   }
 
   private void throwIfFailed() {
@@ -147,7 +175,7 @@ public final class Fetcher implements AutoCloseable {
     stopAtBytes = bytes.get() + Math.max(LARGE_BYTES / 2, bytes.get() / 2);
     try {
       if (calls.size() == 1) {
-        call(calls.getFirst());
+        callFirst();
       } else {
         callInParallel();
       }
@@ -168,14 +196,18 @@ public final class Fetcher implements AutoCloseable {
       for (int i = 1; i < Math.min(calls.size(), PARALLEL_CALLS); i++) {
         helpers.execute(() -> fetchPredicted(predicted));
       }
-      call(calls.getFirst());
+      callFirst();
     }
+  }
+
+  private void callFirst() {
+    call(calls.getFirst(), fetches == 1 ? limits.firstCalls() : limits.calls());
   }
 
   private void fetchPredicted(Queue<Runnable> predicted) {
     try {
       for (Runnable next = predicted.poll(); next != null && hasRoom(); next = predicted.poll()) {
-        call(next);
+        call(next, limits.calls());
       }
     } catch (StoreException e) {
       LOG.debug("Read-ahead stops: {}", e.getMessage());
@@ -187,9 +219,9 @@ public final class Fetcher implements AutoCloseable {
     return bytes.get() < stopAtBytes && limits.hasRoomForPredictions();
   }
 
-  private void call(Runnable call) {
+  private void call(Runnable call, Semaphore permits) {
     try {
-      if (remainingNanos() <= 0 || !limits.calls().tryAcquire(remainingNanos(), TimeUnit.NANOSECONDS)) {
+      if (remainingNanos() <= 0 || !permits.tryAcquire(remainingNanos(), TimeUnit.NANOSECONDS)) {
         throw error("the command's data did not arrive within " + limits.timeout().toSeconds() + " s");
       }
     } catch (InterruptedException e) {
@@ -199,7 +231,7 @@ public final class Fetcher implements AutoCloseable {
     try {
       call.run();
     } finally {
-      limits.calls().release();
+      permits.release();
     }
   }
 
@@ -229,7 +261,7 @@ public final class Fetcher implements AutoCloseable {
     return values.subList(0, kept);
   }
 
-  private FetchedRows.Page readRange(Source source, Span span, long enoughBytes) {
+  private FetchedRows.Page readRange(Source source, Span span, long enoughBytes, long wantedBytes) {
     NavigableMap<byte[], byte[]> rows = new TreeMap<>(Layout.ORDER);
     long read = 0;
     try (EngineIterator iterator = engine.iterate(source.slot.prefix(), span.from(), span.to())) {
@@ -241,7 +273,7 @@ public final class Fetcher implements AutoCloseable {
         }
         rows.put(key, value);
         read += FetchedRows.bytes(key, value);
-        if (read >= enoughBytes || remainingNanos() <= 0) {
+        if (read >= (limits.hasRoomForPredictions() ? wantedBytes : enoughBytes) || remainingNanos() <= 0) {
           return new FetchedRows.Page(span.through(key), rows);
         }
       }
@@ -259,7 +291,7 @@ public final class Fetcher implements AutoCloseable {
   }
 
   private boolean reserve(long more) {
-    boolean reserved = limits.reserve(more);
+    boolean reserved = limits.reserve(bytes.get(), more);
     if (reserved) {
       bytes.addAndGet(more);
     }

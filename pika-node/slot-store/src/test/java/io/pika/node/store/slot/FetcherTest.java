@@ -20,6 +20,8 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +110,54 @@ class FetcherTest {
     }
     assertThat(slots.fetchLimits().usedBytes()).isZero();
     assertThat(slot.fetchedRows()).isEmpty();
+  }
+
+  @Test
+  void largeCommandsLeaveMemoryAndCallsForASmallOne() {
+    flushRandomWrites();
+    engine.missPercent = 100;
+    FetchLimits limits = new FetchLimits(16 << 20, Duration.ofSeconds(30));
+    for (long held = 1 << 20; limits.reserve(held, 1);) {
+      limits.reserve(held, 4096);
+    }
+    limits.calls().drainPermits();
+
+    try (Fetcher fetcher = new Fetcher(engine, limits)) {
+      KeyReader reader = new NonBlockingReader(engine, slot, fetcher);
+      assertThatThrownBy(() -> reader.get(stored(KEYS))).isInstanceOf(CacheMissException.class);
+      fetcher.fetch();
+      assertThat(reader.get(stored(KEYS))).isNull();
+    }
+  }
+
+  @Test
+  void aWalkInPagesTakesALogarithmicNumberOfFetches() {
+    int rows = 8000;
+    IntFunction<byte[]> row = number -> new byte[]{Layout.META, (byte) (number >> 8), (byte) number};
+    try (EngineBatch batch = engine.newBatch()) {
+      IntStream.range(0, rows)
+          .forEach(i -> batch.put(Layout.key(slot.prefix(), row.apply(i)), new byte[4096]));
+      batch.commit();
+    }
+    engine.missPercent = 100;
+
+    try (Fetcher fetcher = new Fetcher(engine, new FetchLimits(128 << 20, Duration.ofSeconds(60)))) {
+      KeyReader reader = new NonBlockingReader(engine, slot, fetcher);
+      int next = 0;
+      while (next < rows) {
+        Span rest = Span.up(row.apply(next), row.apply(rows));
+        try (EngineIterator page = reader.iterate(slot.prefix(), rest.from(), rest.to())) {
+          rest.seekFirst(page);
+          for (int i = 1; i < 16; i++) {
+            rest.step(page);
+          }
+          next += 16;
+        } catch (CacheMissException miss) {
+          fetcher.fetch();
+        }
+      }
+      assertThat(fetcher.fetches()).isBetween(2, 12);
+    }
   }
 
   @ParameterizedTest
