@@ -319,6 +319,7 @@ public final class NodeMain implements AutoCloseable {
         closing(new DiskReaders()));
     WorkerShares shares = new WorkerShares(node.topology, store.identity().nodeId());
     executor.workers().shareBy(shares::shareOf);
+    executor.isolateWhile(() -> node.topology.isShared(store.identity().nodeId()));
     executor.limitTime(table -> shares.isConfined(table) ? settings.get(NodeSettings.LUA_TIME_LIMIT) : 0);
     return new DataPlane(executor, replication, raft);
   }

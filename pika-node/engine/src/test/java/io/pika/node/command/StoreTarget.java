@@ -122,7 +122,7 @@ final class StoreTarget implements Target {
     if (request.command() == Command.KEYS) {
       runAll(batch);
       ranges.keys(new RangeTask(table, SLOT, SLOT, EPOCH, new FutureReply(reply)),
-          ScanOptions.matching(request.arg(1)));
+          ScanOptions.matching(request.arg(1)), Runnable::run);
       return;
     }
     KeyHandler handler = Objects.requireNonNull(handlers.findAlone(request), request::toString);

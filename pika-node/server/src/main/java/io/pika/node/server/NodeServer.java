@@ -281,6 +281,7 @@ public final class NodeServer implements AutoCloseable {
     jobs.handlers().aroundReads(CountedReads.in(executor.store()));
     executor.store().followFeatureLevel(() -> parts.topology().config().featureLevel());
     executor.listen(this::tell);
+    executor.chargeTo(memory);
     Evictor evictor = new Evictor(executor, parts.clock());
     evictors.add(evictor);
     EvictionRules.follow(parts.self(), parts.topology(), evictor);
@@ -316,7 +317,8 @@ public final class NodeServer implements AutoCloseable {
     Transactions transactions = new Transactions(access, keys, checks::refusalAtExec);
     Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics,
         new DatabaseCommands(access, router, tableWide.withSearch(keys, router, users), transfers),
-        transactions, BlockingCommands.dispatcher(parts, jobs, pools, router, activator), pubSub::isBusy, eventSettings::isOn, observers,
+        transactions, BlockingCommands.dispatcher(parts, jobs, pools, router, activator), pubSub::isBusy,
+        eventSettings::isOn, observers,
         replicas.router(),
         new TableSwitches(parts.topology(), admission.quotas, pubSub.subscriptions(), observers),
         new WakeOrder(activator, parts.timer()));

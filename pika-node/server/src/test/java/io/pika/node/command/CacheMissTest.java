@@ -9,9 +9,11 @@ import io.pika.node.engine.EngineBench;
 import io.pika.node.engine.background.Expirer;
 import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.Block;
+import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.store.SlotStatistics;
 import io.pika.node.store.StoreBench;
 import io.pika.node.store.api.ChangeListener;
+import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeyFilter;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.format.PackedRows;
@@ -62,6 +64,26 @@ class CacheMissTest {
     assertThat(slot.pipeline(List.of("INCR a", "GET b", "INCR a", "DEL b", "MGET a c", "EXISTS b d")))
         .containsExactly(":2", "2", ":3", ":1", "[3, 3]", ":0");
     assertThat(slot.engine.roundTrips).hasValue(1);
+  }
+
+  @Test
+  void theTimeLimitCoversAllAttemptsOfACommand() {
+    slot.executor.limitTime(_ -> 5000);
+    KeyHandler slow = (_, keys) -> {
+      for (String key : List.of("a", "b", "c")) {
+        slot.bench.bench.nowMs += 1500;
+        keys.put(key.getBytes(StandardCharsets.UTF_8), Entry.string(new byte[1], 0));
+        keys.work(1);
+      }
+      return Reply.OK;
+    };
+    List<String> told = new CopyOnWriteArrayList<>();
+
+    slot.executor.run(List
+        .of(slot.bench.task(0, slow, new EngineBench.Told(0, (_, text) -> told.add(text)), "LCS", "x", "y")));
+
+    assertThat(told).singleElement().asString().contains("exceeded the time limit");
+    assertThat(slot.call("MGET a b c")).isEqualTo("[1, 2, 3]");
   }
 
   /** Each attempt that misses is undone, while the rank index stays decoded between commands. */
@@ -205,7 +227,7 @@ class CacheMissTest {
     assertThat(slot.pipeline(List.of("GET a", "INCR hot", "SET b 5"))).containsExactly(error, ":2", error);
     assertThat(slot.eval("redis.call('INCR', 'hot') return redis.pcall('GET', 'a')")).isEqualTo(error);
     assertThat(slot.call(RemoteSlot.transaction(List.of("INCR hot", "GET a")))).isEqualTo(error);
-    assertThat(slot.onTable(task -> slot.ranges.keys(task, KeyFilter.ALL))).isEqualTo(error);
+    assertThat(slot.onTable(task -> slot.ranges.keys(task, KeyFilter.ALL, Runnable::run))).isEqualTo(error);
     slot.duringFetch = () -> {};
     assertThat(slot.call("MGET hot b")).isEqualTo("[2, 2]");
   }

@@ -27,6 +27,7 @@ import io.pika.node.store.undo.UndoEntry;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,6 +125,10 @@ public final class Batch {
    */
   public void bound(long steps) {
     meter.bound(steps);
+  }
+
+  public void watchRows(LongConsumer touchedBytes) {
+    meter.watch(touchedBytes);
   }
 
   /** For {@link #bound}: limits only the time. */
@@ -444,6 +449,7 @@ public final class Batch {
   }
 
   void deleteRange(SlotState slot, byte[] from, byte[] to) {
+    meter.remove(slot.active(), from, to);
     record(slot).deleteRange(from, to);
     slot.requestFlush();
     Memtable layer = slot.writable();
@@ -500,7 +506,7 @@ public final class Batch {
     return effectBytes() > effectLimit / 4;
   }
 
-  long effectBytes() {
+  public long effectBytes() {
     return Math.max(records.size() - recordBefore + messageBytes,
         (long) LEAST_EFFECT_BYTES * (undos.size() - undosBefore));
   }

@@ -292,6 +292,14 @@ public final class Store implements AutoCloseable {
     return flusher.trouble();
   }
 
+  public long writeBufferCapacity() {
+    return flusher.room().capacityBytes();
+  }
+
+  public long flushRounds() {
+    return flusher.flushes();
+  }
+
   public NodeLog log() {
     return log;
   }

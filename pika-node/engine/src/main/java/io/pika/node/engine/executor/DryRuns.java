@@ -32,6 +32,8 @@ import org.slf4j.LoggerFactory;
 /** Finds out what commands will read by running them and dropping the result. The real run reports their errors. */
 final class DryRuns {
   private static final Logger LOG = LoggerFactory.getLogger(DryRuns.class);
+  /** Several dry runs can overlap, and they hold their effects as a real run does. */
+  private static final long TENANT_EFFECT_BYTES = Execution.EFFECT_BYTES / 32;
 
   private DryRuns() {}
 
@@ -100,13 +102,21 @@ final class DryRuns {
     }
   }
 
-  /** Runs a task to its end with no lock held, waiting for each miss. A task with n dependent reads would otherwise restart n times. */
-  static void runUnlocked(SlotTask task, WorkingSet data) {
+  /**
+   * Runs a task to its end with no lock held, waiting for each miss. A task with n dependent reads would otherwise restart n times.
+   *
+   * @param limitMs the time limit of a tenant's command, whose dry run also stops at a fraction of the effects; 0 for none
+   */
+  static void runUnlocked(SlotTask task, WorkingSet data, long limitMs) {
     try {
       Batch batch = data.unlockedDryRun(task.table(), task.slot());
       try {
         Objects.requireNonNull(batch.attempt()).begin(task.request());
         KeySpace keys = begin(task, batch);
+        if (limitMs > 0) {
+          batch.bound(Batch.within(limitMs));
+          batch.limit(TENANT_EFFECT_BYTES);
+        }
         steps(task, batch).forEach(step -> tryOut(keys, () -> run(step, keys)));
       } finally {
         batch.undo();

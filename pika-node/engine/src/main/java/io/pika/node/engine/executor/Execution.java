@@ -36,6 +36,7 @@ import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplySize;
 import io.pika.proxy.routing.RouteErrors;
+import io.pika.proxy.routing.RouterOptions;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -58,6 +59,10 @@ final class Execution {
   private static final Reply.Err CHANGES_TOO_MUCH = Reply.error(
       "ERR this command changes more than " + EFFECT_BYTES + " bytes; nothing was changed");
 
+  /** Operands and results are made of the rows that a command touches, but it holds no more of them than the reply limit. */
+  private static final long MAX_RESULT_BYTES = RouterOptions.DEFAULTS.maxReplyBytes();
+  /** An effect is in the record, the write buffer and the undo list. */
+  private static final int EFFECT_COPIES = 3;
   private static final BitSet NONE = new BitSet();
   private static final @Nullable Reply[] NO_REPLIES = {};
   /** With fewer there is little to wait for together. */
@@ -69,10 +74,12 @@ final class Execution {
   private final BlockedClients parking;
   private final ReplyLog replyLog;
   private final SlotLocks locks;
+  private final WriteAdmission room;
   private final EpochConfirmation confirmation;
 
   Execution(Store store, Leadership leadership, Followers followers, BlockedClients parking,
-      ReplyLog replyLog, SlotLocks locks) {
+      ReplyLog replyLog, SlotLocks locks, WriteAdmission room) {
+    this.room = room;
     this.locks = locks;
     this.confirmation = new EpochConfirmation(store, followers, locks);
     this.replyLog = replyLog;
@@ -113,13 +120,17 @@ final class Execution {
 
   /** Whatever goes wrong, each task that is taken has a reply or its slot is refused. */
   Executed execute(List<SlotTask> tasks, Map<Slot, Verdict> refused, Reply.@Nullable Err noWrites,
-      long steps, @Nullable WorkingSet data) {
+      long steps, @Nullable WorkingSet data, @Nullable CommandMemory memory) {
     @Nullable Reply[] replies = new @Nullable Reply[tasks.size()];
     long lease = leadership.lease();
     try {
       checkLeadership(tasks, refused);
-      return execute(tasks, refused, replies, noWrites, steps, lease,
-          data == null ? store.batch() : data.batch());
+      Batch batch = data == null ? store.batch() : data.batch();
+      if (memory != null) {
+        batch.watchRows(touchedBytes -> memory
+            .require(Math.min(touchedBytes, MAX_RESULT_BYTES) + EFFECT_COPIES * batch.effectBytes()));
+      }
+      return execute(tasks, refused, replies, noWrites, steps, lease, batch);
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError bug) {
       LOG.error("Internal error in a batch of commands", bug);
       forget(replies);
@@ -143,7 +154,10 @@ final class Execution {
       }
       RunResult ran = runAll(tasks, refused, replies, batch, turn, noWrites, refusals);
       if (ran.stopped() == Stop.MISSED) {
-        batch.bound(steps);
+        // An event loop gets new steps for the dry runs, but a worker's time limit goes on.
+        if (steps > 0) {
+          batch.bound(steps);
+        }
         ran = collectMisses(tasks, refused, ran, batch, turn);
       }
       if (noWrites == null && followers.areAsked()) {
@@ -394,6 +408,7 @@ final class Execution {
         if (tagged != null && reply != BlockedClients.PARKED) {
           tagged.store(reply);
         }
+        room.wrote(task.table(), batch.effectBytes());
         batch.end();
         kept = true;
         return reply;

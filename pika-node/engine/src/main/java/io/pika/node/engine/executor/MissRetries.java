@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,11 @@ final class MissRetries {
     return owner instanceof Pipeline pipeline ? pipeline.data : null;
   }
 
+  /** What the owner's next task has used in its earlier attempts. */
+  static LongRun longRun(TaskOwner owner) {
+    return owner instanceof Pipeline pipeline ? pipeline.run : new LongRun();
+  }
+
   /** The first task, and those of the same client that directly follow it and are not refused. Transaction steps go alone. */
   static List<SlotTask> pipeline(List<SlotTask> tasks, Map<Slot, Verdict> refused) {
     if (tasks.getFirst().job() instanceof TransactionStep) {
@@ -56,9 +63,9 @@ final class MissRetries {
   }
 
   /** Finishes at least the first task, which has missed, and gives the rest back to the owner. */
-  void start(List<SlotTask> tasks, TaskOwner owner) {
+  void start(List<SlotTask> tasks, TaskOwner owner, LongRun run) {
     if (places.tryAcquire()) {
-      Pipeline pipeline = new Pipeline(tasks, owner);
+      Pipeline pipeline = new Pipeline(tasks, owner, run);
       pipelines.add(pipeline);
       owner.execute(pipeline::attempt);
     } else {
@@ -77,8 +84,10 @@ final class MissRetries {
     private int offloaded;
     /** Of the first task. */
     private int misses;
+    private volatile LongRun run;
 
-    Pipeline(List<SlotTask> tasks, TaskOwner owner) {
+    Pipeline(List<SlotTask> tasks, TaskOwner owner, LongRun run) {
+      this.run = run;
       this.tasks = tasks;
       this.table = tasks.getFirst().table();
       this.owner = owner;
@@ -122,6 +131,7 @@ final class MissRetries {
       if (finished > 0) {
         tasks = tasks.subList(finished, tasks.size());
         misses = 0;
+        run = new LongRun();
         data.nextCommand();
       }
     }
@@ -144,8 +154,10 @@ final class MissRetries {
 
     private void dryRun(SlotTask task) {
       if (dryRuns.tryAcquire()) {
-        try {
-          DryRuns.runUnlocked(task, data);
+        // It may compute for seconds, and every tenant's fetches need the few carriers of virtual threads.
+        try (ExecutorService thread = Executors
+            .newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("long-command-dry-run").factory())) {
+          thread.execute(() -> DryRuns.runUnlocked(task, data, executor.timeLimitMs(task.table())));
         } finally {
           dryRuns.release();
         }

@@ -9,8 +9,9 @@ import java.util.List;
  * one's.
  *
  * @param home who brought them, and hears of them
+ * @param run of the first task
  */
-record OffloadedTasks(int stripe, List<SlotTask> tasks, TaskOwner home) {
+record OffloadedTasks(int stripe, List<SlotTask> tasks, TaskOwner home, LongRun run, CommandMemory memory) {
   int table() {
     return tasks.getFirst().table();
   }

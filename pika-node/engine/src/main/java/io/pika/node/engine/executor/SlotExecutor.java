@@ -21,13 +21,14 @@ import io.pika.node.store.ColdKeys;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.Notification;
 import io.pika.node.store.api.StoreException;
-import io.pika.node.transaction.protocol.Message;
+import io.pika.proxy.memory.TenantMemory;
 import io.pika.proxy.protocol.Reply;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +54,8 @@ public final class SlotExecutor {
   static final long MAX_REPLY_BYTES = 16 << 20;
   /** What an event loop does before it looks after its other clients: some milliseconds. */
   static final long STEPS_AT_ONCE = 10_000;
-  static final Reply.Err BUSY = Reply.error("TRYAGAIN too many long commands are running on this node");
-  private static final Reply.Err TIMED_OUT = Reply
-      .error("ERR this command exceeded the time limit for a tenant on a shared node; nothing was changed");
+  /** The same for a tenant whose long commands are queueing, or that writes into a full buffer. */
+  static final long FEW_STEPS = 256;
   public static final Reply.Err INTERNAL = Reply.error("ERR internal error");
   public static final Reply.Err UNREADABLE = Reply.error("ERR the disk cannot be read, see the node's log");
   /** Not to be tried again by itself: what it changed is there, and may stay. */
@@ -76,7 +76,9 @@ public final class SlotExecutor {
   private final LockWaits lockWaits;
   private final BlockedClientService blocked;
   private final MissRetries retries = new MissRetries(this);
-  private volatile IntToLongFunction timeLimitMs = table -> 0;
+  private final LongCommands longCommands;
+  private volatile @Nullable TenantMemory memory;
+  private volatile BooleanSupplier shared = () -> false;
   private final ReplyLog replies = new ReplyLog();
   private final BlockedClients parking = new BlockedClients(replies);
   private final HotKeys hotKeys = new HotKeys(System::nanoTime,
@@ -96,13 +98,14 @@ public final class SlotExecutor {
     this.store = store;
     this.leadership = leadership;
     this.workers = workers;
-    this.gates = new StripeGates(store.locks());
-    this.room = new WriteAdmission(store);
+    this.gates = new StripeGates(store.locks(), this::isShared);
+    this.room = new WriteAdmission(store, workers::shareOf, this::isShared);
     this.followers = followers;
     this.answers = new DelayedReplies(store, leadership, followers);
     this.locks = new SlotLocks(store, leadership);
     this.lockWaits = new LockWaits(this, locks);
-    this.execution = new Execution(store, leadership, followers, parking, replies, locks);
+    this.execution = new Execution(store, leadership, followers, parking, replies, locks, room);
+    this.longCommands = new LongCommands(this, execution, retries, lockWaits);
     this.blocked = new BlockedClientService(this, parking, execution, lockWaits);
     this.oneSlot = new SingleSlotRunner(store, leadership, gates, followers, answers, locks, lockWaits,
         blocked);
@@ -120,8 +123,24 @@ public final class SlotExecutor {
 
   /** @param millis of a table's long commands, which are then rolled back; 0 for no limit */
   public void limitTime(IntToLongFunction millis) {
-    timeLimitMs = millis;
+    longCommands.limitTime(millis);
   }
+
+  /** While the condition holds, tables of different tenants share the event loops and the write buffer, and are protected from each other. */
+  public void isolateWhile(BooleanSupplier isShared) {
+    shared = isShared;
+  }
+
+  /** On a shared node, long commands and KEYS charge their memory to the account of their {@linkplain Workers#shareBy share}. */
+  public void chargeTo(TenantMemory budget) {
+    memory = budget;
+  }
+
+  public CommandMemory memoryFor(int table) {
+    return new CommandMemory(isShared() ? memory : null, workers.shareOf(table));
+  }
+
+  boolean isShared() { return shared.getAsBoolean(); }
 
   public Store store() {
     return store;
@@ -225,7 +244,7 @@ public final class SlotExecutor {
     Reply.Err noWrites = room.refusal(piece);
     int[] stripes = stripes(piece);
     return gates.lock(stripes) == StripeGates.OPEN
-        ? runLocked(piece, stripes, new HashMap<>(), noWrites, null).taken()
+        ? runLocked(piece, stripes, new HashMap<>(), noWrites, STEPS_AT_ONCE, null).taken()
         : 0;
   }
 
@@ -237,18 +256,25 @@ public final class SlotExecutor {
       return RunResult.all(1);
     }
     List<SlotTask> piece = part(tasks, 0, isLong(first) ? 1 : bounded(tasks));
+    boolean usesReserve = false;
     if (refused.isEmpty() && room.mustBeAwaited(piece)) {
-      return room.await(piece, home);
+      piece = piece.stream().takeWhile(task -> task.table() == first.table()).toList();
+      usesReserve = room.mustBeAwaited(piece);
+      if (usesReserve && !room.mayUseReserve(piece)) {
+        return room.await(piece, home);
+      }
     }
     if (isLong(first)) {
-      return sendAway(first, home);
+      return longCommands.start(first, home);
     }
+    // Finding out that a command is long costs the event loop all its steps, for each of a tenant's clients.
+    long steps = (usesReserve || workers.isQueued(first.table())) && isShared() ? FEW_STEPS : STEPS_AT_ONCE;
     Reply.Err noWrites = room.refusal(piece);
     while (true) {
       int[] stripes = stripes(piece);
       int closed = gates.lock(stripes);
       if (closed == StripeGates.OPEN) {
-        RunResult ran = runLocked(piece, stripes, refused, noWrites, home);
+        RunResult ran = runLocked(piece, stripes, refused, noWrites, steps, home);
         if (ran.stopped() == RunResult.Stop.MISSED && MissRetries.workingSet(home) == null) {
           return retry(piece, ran.taken(), refused, home);
         }
@@ -256,13 +282,13 @@ public final class SlotExecutor {
           return awaitLock(piece, ran.taken(), home);
         }
         boolean turnedOutLong = ran.stopped() == RunResult.Stop.TURN_OVER && ran.taken() == 0;
-        return turnedOutLong ? sendAway(first, home) : ran;
+        return turnedOutLong ? longCommands.start(first, home) : ran;
       }
       int before = firstAt(piece, closed);
       List<SlotTask> waiting = before > 0 ? List.of() : togetherAt(piece, closed, refused);
       if (before > 0) {
         piece = piece.subList(0, before);
-      } else if (gates.waitAt(new OffloadedTasks(closed, waiting, home))) {
+      } else if (gates.waitAt(longCommands.offloaded(closed, waiting, home))) {
         return RunResult.away(waiting);
       }
     }
@@ -319,10 +345,10 @@ public final class SlotExecutor {
 
   /** Under the locks, which are let go. @param home null: what must go away is not taken */
   private RunResult runLocked(List<SlotTask> piece, int[] stripes, Map<Slot, Verdict> refused,
-      Reply.@Nullable Err noWrites, @Nullable TaskOwner home) {
+      Reply.@Nullable Err noWrites, long steps, @Nullable TaskOwner home) {
     Execution.Executed executed;
     try {
-      executed = execution.execute(piece, refused, noWrites, STEPS_AT_ONCE, MissRetries.workingSet(home));
+      executed = execution.execute(piece, refused, noWrites, steps, MissRetries.workingSet(home), null);
     } finally {
       store.locks().unlock(stripes);
     }
@@ -351,7 +377,7 @@ public final class SlotExecutor {
 
   private RunResult retry(List<SlotTask> piece, int taken, Map<Slot, Verdict> refused, TaskOwner home) {
     List<SlotTask> waiting = MissRetries.pipeline(piece.subList(taken, piece.size()), refused);
-    retries.start(waiting, home);
+    retries.start(waiting, home, new LongRun());
     return new RunResult(taken + waiting.size(), RunResult.Stop.AWAY, waiting);
   }
 
@@ -362,125 +388,11 @@ public final class SlotExecutor {
         : RunResult.all(taken + 1);
   }
 
-  private RunResult sendAway(SlotTask task, TaskOwner home) {
-    OffloadedTasks piece = new OffloadedTasks(stripe(task), List.of(task.waiting()), home);
-    if (workers.offer(task.table(), () -> runLong(piece))) {
-      return RunResult.away(piece.tasks());
-    }
-    reject(task, BUSY);
-    return RunResult.all(1);
-  }
-
-  /** On a worker: the first of the piece's tasks, however long it takes, and then those who waited for its lock. */
-  private void runLong(OffloadedTasks piece) {
-    Reply.Err noWrites = room.refusal(piece.tasks().subList(0, 1));
-    switch (gates.close(piece)) {
-      case IN -> {
-        try {
-          runClosed(piece, noWrites);
-        } finally {
-          runInLine(piece.stripe());
-        }
-      }
-      case IN_LINE -> LOG.debug("A long command waits for another one in its slot");
-      case REFUSED -> refuseFirst(piece, BUSY);
-    }
-  }
-
-  /** With the gate closed behind it, which is open in any case when it returns. */
-  private void runClosed(OffloadedTasks piece, Reply.@Nullable Err noWrites) {
-    List<SlotTask> one = piece.tasks().subList(0, 1);
-    Map<Slot, Verdict> refused = new HashMap<>();
-    Execution.Executed executed = null;
-    try {
-      // A decided transaction must be applied, however long that takes.
-      long limitMs = one.getFirst().job() instanceof TransactionStep(Message.Commit _)
-          ? 0
-          : timeLimitMs.applyAsLong(piece.table());
-      executed = execution.execute(one, refused, noWrites,
-          limitMs == 0 ? Batch.UNBOUNDED : Batch.within(limitMs),
-          MissRetries.workingSet(piece.home()));
-    } finally {
-      gates.open(piece.stripe());
-      if (executed == null) {
-        refuseFirst(piece, INTERNAL);
-      }
-    }
-    if (executed.stopped() == RunResult.Stop.TURN_OVER && executed.taken() == 0) {
-      refuseFirst(piece, TIMED_OUT);
-    } else {
-      sendBack(piece, one, executed, refused);
-    }
-  }
-
   void reject(SlotTask task, Reply.Err why) {
     DelayedReplies.tellOne(task, replies.reject(task, refusal(task, why), store.batch().nowMs()));
   }
 
-  /** The others are for another call. */
-  private void refuseFirst(OffloadedTasks piece, Reply.Err why) {
-    reject(piece.tasks().getFirst(), why);
-    piece.home().execute(() -> piece.home().back(piece.tasks().subList(1, piece.tasks().size())));
-  }
-
-  private void runInLine(int stripe) {
-    for (OffloadedTasks piece = gates.nextInLine(stripe); piece != null; piece = gates.nextInLine(stripe)) {
-      try {
-        runWaiting(piece);
-      } catch (RuntimeException | Error e) {
-        LOG.error("Internal error in a task that waited for a long command", e);
-      }
-    }
-    OffloadedTasks next = gates.pass(stripe);
-    if (next != null) {
-      workers.again(next.table(), () -> runLong(next));
-    }
-  }
-
-  /** Only short work can hold the lock now, see {@link StripeGates}. */
-  private void runWaiting(OffloadedTasks piece) {
-    Reply.Err noWrites = room.refusal(piece.tasks());
-    Map<Slot, Verdict> refused = new HashMap<>();
-    Execution.Executed executed = null;
-    store.locks().lock(piece.stripe());
-    try {
-      executed = execution.execute(piece.tasks(), refused, noWrites, STEPS_AT_ONCE,
-          MissRetries.workingSet(piece.home()));
-    } finally {
-      store.locks().unlock(piece.stripe());
-      if (executed == null) {
-        refuseFirst(piece, INTERNAL);
-      }
-    }
-    boolean turnedOutLong = executed.stopped() == RunResult.Stop.TURN_OVER && executed.taken() == 0;
-    if (!turnedOutLong) {
-      sendBack(piece, piece.tasks(), executed, refused);
-    } else if (!workers.offer(piece.table(), () -> runLong(piece))) {
-      refuseFirst(piece, BUSY);
-    }
-  }
-
-  private void sendBack(OffloadedTasks piece, List<SlotTask> ran, Execution.Executed executed,
-      Map<Slot, Verdict> refused) {
-    List<SlotTask> left = piece.tasks().subList(executed.taken(), piece.tasks().size());
-    try {
-      tell(ran, executed);
-    } finally {
-      piece.home().execute(() -> {
-        turnAway(ran, executed, refused);
-        if (executed.stopped() == RunResult.Stop.MISSED && executed.taken() == 0
-            && MissRetries.workingSet(piece.home()) == null) {
-          retries.start(left, piece.home());
-        } else if (executed.stopped() != RunResult.Stop.LOCKED || piece.tasks().size() > 1) {
-          piece.home().back(left);
-        } else if (!lockWaits.enqueue(left.getFirst(), piece.home())) {
-          piece.home().back(List.of());
-        }
-      });
-    }
-  }
-
-  private static void turnAway(List<SlotTask> tasks, Execution.Executed executed,
+  static void turnAway(List<SlotTask> tasks, Execution.Executed executed,
       Map<Slot, Verdict> refused) {
     for (int i = 0; i < executed.taken(); i++) {
       if (executed.replies()[i] == null) {
@@ -533,7 +445,7 @@ public final class SlotExecutor {
     return stripes.takeAscending();
   }
 
-  private int stripe(SlotTask task) {
+  int stripe(SlotTask task) {
     return store.locks().stripe(task.table(), task.slot());
   }
 
@@ -571,6 +483,10 @@ public final class SlotExecutor {
   /** Whether a long command is in the slot, or in one that shares its lock. */
   public boolean isHeld(int table, int slot) {
     return gates.isClosed(store.locks().stripe(table, slot));
+  }
+
+  long timeLimitMs(int table) {
+    return longCommands.timeLimitMs(table);
   }
 
   /** Requests that wait for something to be written. */

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class StripeGates {
   /** How often a thread that waits for short work looks whether the gate has been closed. */
   private static final long LOOK_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+  /** On a shared node it gives up after so many: a scan that sorts the write buffer, or a FLUSHDB, holds the lock with the gate open. */
+  private static final int MAX_LOOKS = 10;
   public static final int OPEN = -1;
   /** Long work that stands at one gate. */
   private static final int MOST_LONG = 64;
@@ -40,6 +43,7 @@ public final class StripeGates {
   }
 
   private final StripedLocks locks;
+  private final BooleanSupplier isShared;
   private final StripeArray<Gate> gates = new StripeArray<>(Gate::new);
   private final AtomicInteger standing = new AtomicInteger();
 
@@ -47,6 +51,8 @@ public final class StripeGates {
   private static final class Gate {
     /** Also read without the guard: who reads too late looks again. */
     volatile boolean closed;
+    /** Somebody has waited for the lock in vain, and nobody who came by has had it since. Not guarded. */
+    volatile boolean contended;
     /** The line is being run. */
     boolean draining;
     /** Whose turn it is to close it; null: anybody's. */
@@ -55,7 +61,8 @@ public final class StripeGates {
     final Deque<OffloadedTasks> longWork = new ArrayDeque<>(0);
   }
 
-  StripeGates(StripedLocks locks) {
+  StripeGates(StripedLocks locks, BooleanSupplier isShared) {
+    this.isShared = isShared;
     this.locks = locks;
   }
 
@@ -63,7 +70,7 @@ public final class StripeGates {
    * Takes the locks for short work.
    *
    * @param stripes ascending, without repetitions
-   * @return {@link #OPEN}, or a stripe whose gate is closed: then no lock is held
+   * @return {@link #OPEN}, or a stripe whose gate is closed or whose lock stays taken: then no lock is held
    */
   public int lock(int[] stripes) {
     for (int i = 0; i < stripes.length; i++) {
@@ -76,25 +83,45 @@ public final class StripeGates {
   }
 
   private boolean lock(int stripe) {
-    while (!isClosed(stripe)) {
-      if (locks.tryLock(stripe, LOOK_NANOS)) {
+    for (int looks = 1;; looks++) {
+      Gate gate = gates.find(stripe);
+      if (gate != null && gate.closed) {
+        return false;
+      }
+      boolean contended = gate != null && gate.contended;
+      if (locks.tryLock(stripe, contended ? 0 : LOOK_NANOS)) {
+        if (gate != null && contended) {
+          gate.contended = false;
+        }
         return true;
       }
+      if (contended || (looks >= MAX_LOOKS && isShared.getAsBoolean())) {
+        gates.get(stripe).contended = true;
+        return false;
+      }
     }
-    return false;
   }
 
-  /** Leaves short work in line. False: the gate is open, it need not wait. */
+  /** Leaves short work in line, or gives it back to its owner when a contended lock is free. False: it need not wait. */
   boolean waitAt(OffloadedTasks piece) {
     Gate gate = gates.get(piece.stripe());
     synchronized (gate) {
-      if (!gate.closed) {
-        return false;
+      if (gate.closed) {
+        gate.shortWork.add(piece);
+        standing.incrementAndGet();
+        return true;
       }
-      gate.shortWork.add(piece);
-      standing.incrementAndGet();
-      return true;
     }
+    if (!gate.contended) {
+      return false;
+    }
+    Thread.ofVirtual().name("await-lock").start(() -> {
+      locks.lock(piece.stripe());
+      gate.contended = false;
+      locks.unlock(piece.stripe());
+      piece.home().execute(() -> piece.home().back(piece.tasks()));
+    });
+    return true;
   }
 
   /** Closes the gate and takes the lock for long work, if it is its turn. */

@@ -30,6 +30,8 @@ public final class Workers implements AutoCloseable {
   private final FairQueue<Integer, Turn> queue;
   private final Map<Integer, Integer> runningByTable = new HashMap<>();
   private int running;
+  /** Whether the queue has anything, for readers without the monitor. */
+  private volatile boolean anyQueued;
   private final LongAdder refused = new LongAdder();
   private final LongAdder done = new LongAdder();
   private volatile IntUnaryOperator shareOf = table -> table;
@@ -60,6 +62,21 @@ public final class Workers implements AutoCloseable {
     shareOf = shares;
   }
 
+  int shareOf(int tableId) {
+    return shareOf.applyAsInt(tableId);
+  }
+
+  /** Whether work of the table's share is waiting for a thread. Cheap while nothing waits. */
+  boolean isQueued(int tableId) {
+    if (!anyQueued) {
+      return false;
+    }
+    int table = shareOf(tableId);
+    synchronized (this) {
+      return queue.weight(table) > 0;
+    }
+  }
+
   public void observe(Observer listener) {
     observer = listener;
   }
@@ -70,7 +87,9 @@ public final class Workers implements AutoCloseable {
     synchronized (this) {
       long own = queue.weight(table);
       boolean startsNow = own == 0 && hasThread(table);
-      if (!startsNow && (queue.weight() >= line || own >= Math.max(1, line / 2))) {
+      // Otherwise two busy tables could fill the line, and a third would be refused its only command.
+      int places = own == 0 ? line : line - line / 8;
+      if (!startsNow && (queue.weight() >= places || own >= Math.max(1, line / 2))) {
         refused.increment();
         return false;
       }
@@ -81,7 +100,7 @@ public final class Workers implements AutoCloseable {
   }
 
   /** For work that had its turn and could not go on: it goes before all others of its table. */
-  void again(int tableId, Runnable work) {
+  public void again(int tableId, Runnable work) {
     int table = shareOf.applyAsInt(tableId);
     synchronized (this) {
       queue.addFirst(table, new Turn(table, tableId, work));
@@ -110,6 +129,7 @@ public final class Workers implements AutoCloseable {
       running++;
       runningByTable.merge(turn.table, 1, Integer::sum);
     }
+    anyQueued = queue.weight() > 0;
     return turn;
   }
 

@@ -6,18 +6,40 @@ import io.pika.node.engine.task.TaskOwner;
 import io.pika.node.log.LogException;
 import io.pika.node.store.Store;
 import io.pika.proxy.protocol.Reply;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Why tasks that may write cannot now. Who shares its thread with others has them wait for room elsewhere. */
+/**
+ * Why tasks that may write cannot now. Who shares its thread with others has them wait for room elsewhere.
+ *
+ * <p>One command can fill the write buffer, which then stays full until the WAL has committed it and its slot is flushed. On a shared node,
+ * every tenant may therefore write a little more during each flush round, so that only those who write much have to wait.
+ */
 public final class WriteAdmission {
   private static final Reply.Err BEHIND = Reply.error(
       "MISCONF Writes are refused: the disk is too slow or full. Reads are served.");
 
-  private final Store store;
+  /** A tenant's reserve is this part of the buffer. */
+  private static final int RESERVE_PART = 128;
+  /** The reserves that all tenants together can use up in a round. */
+  private static final int RESERVES = 16;
 
-  WriteAdmission(Store store) {
+  private final Store store;
+  private final IntUnaryOperator shareOf;
+  private final BooleanSupplier isShared;
+  /** Bytes of its reserve that each share has used in {@link #round}. Guarded by this object, like the next two fields. */
+  private final Map<Integer, Long> used = new HashMap<>();
+  private long usedByAll;
+  private long round;
+
+  WriteAdmission(Store store, IntUnaryOperator shareOf, BooleanSupplier isShared) {
     this.store = store;
+    this.shareOf = shareOf;
+    this.isShared = isShared;
   }
 
   /** Whether a write need neither wait nor be refused. */
@@ -32,11 +54,54 @@ public final class WriteAdmission {
   /** The piece comes back when there is room, or when it is certain that there is none. */
   RunResult await(List<SlotTask> tasks, TaskOwner home) {
     List<SlotTask> piece = List.copyOf(tasks);
+    whenThere(() -> home.execute(() -> home.back(piece)));
+    return RunResult.away(piece);
+  }
+
+  /** Calls back on another thread when there is room, or when it is certain that there is none. */
+  void whenThere(Runnable then) {
     Thread.ofVirtual().name("await-room").start(() -> {
       store.room().await();
-      home.execute(() -> home.back(piece));
+      then.run();
     });
-    return RunResult.away(piece);
+  }
+
+  /** Whether these tasks of one table may write although the buffer is full. */
+  boolean mayUseReserve(List<SlotTask> tasks) {
+    if (!isShared.getAsBoolean()) {
+      return false;
+    }
+    int share = shareOf.applyAsInt(tasks.getFirst().table());
+    long bytes = tasks.stream().mapToLong(task -> task.request().rawLength()).sum();
+    synchronized (this) {
+      return usedBy(share) + bytes <= reserveBytes() && usedByAll < RESERVES * reserveBytes();
+    }
+  }
+
+  /** Counts a command's effects against its tenant's reserve if the buffer is full. */
+  void wrote(int table, long bytes) {
+    if (bytes > 0 && store.room().isWorthWaiting() && isShared.getAsBoolean()) {
+      int share = shareOf.applyAsInt(table);
+      synchronized (this) {
+        long counted = Math.min(bytes, reserveBytes() - usedBy(share));
+        used.merge(share, counted, Long::sum);
+        usedByAll += counted;
+      }
+    }
+  }
+
+  private synchronized long usedBy(int share) {
+    long current = store.flushRounds();
+    if (current != round) {
+      round = current;
+      used.clear();
+      usedByAll = 0;
+    }
+    return used.getOrDefault(share, 0L);
+  }
+
+  private long reserveBytes() {
+    return store.writeBufferCapacity() / RESERVE_PART;
   }
 
   /** Null: they can, or do not write. Never blocks. */

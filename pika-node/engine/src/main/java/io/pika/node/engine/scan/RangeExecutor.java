@@ -1,5 +1,6 @@
 package io.pika.node.engine.scan;
 
+import io.pika.node.engine.executor.CommandMemory;
 import io.pika.node.engine.executor.Deletes;
 import io.pika.node.engine.executor.SingleSlotRunner;
 import io.pika.node.engine.executor.SlotExecutor;
@@ -28,6 +29,7 @@ import io.pika.proxy.routing.PartlyDone;
 import io.pika.proxy.routing.RouterOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
@@ -102,10 +104,25 @@ public final class RangeExecutor {
     });
   }
 
-  /** Replies with all live keys that the filter accepts. */
-  public void keys(RangeTask task, KeyFilter filter) {
+  /** Replies with all live keys that the filter accepts. If it has to wait for memory, it returns, and starts again on the given threads. */
+  public void keys(RangeTask task, KeyFilter filter, Executor retries) {
+    CommandMemory memory = executor.memoryFor(task.table());
+    keys(
+        new RangeTask(task.table(), task.from(), task.to(), task.epoch(), memory.releasedAfter(task.reply())),
+        filter, memory, retries);
+  }
+
+  private void keys(RangeTask task, KeyFilter filter, CommandMemory memory, Executor retries) {
+    try {
+      collectKeys(task, filter, memory);
+    } catch (TooMuchWorkException noMemory) {
+      memory.await(() -> retries.execute(() -> keys(task, filter, memory, retries)), task.reply()::done);
+    }
+  }
+
+  private void collectKeys(RangeTask task, KeyFilter filter, CommandMemory memory) {
     answer(task, () -> {
-      List<Reply> found = new ArrayList<>();
+      EncodedKeys found = new EncodedKeys();
       long bytes = 0;
       try (SlotWalk walk = walk(task, task.from())) {
         for (int slot = walk.next(); slot >= 0; slot = walk.next()) {
@@ -113,17 +130,18 @@ public final class RangeExecutor {
           do {
             ScanPage page = page(task, slot, after, filter, PAGE_KEYS);
             for (byte[] key : page.keys()) {
-              found.add(Reply.bulk(key));
               bytes += key.length + KEY_BYTES;
             }
             if (bytes > maxReplyBytes) {
               return RouterOptions.replyTooLong(maxReplyBytes);
             }
+            found.add(page.keys());
+            memory.require(found.bytes());
             after = page.last();
           } while (after != null);
         }
       }
-      return Reply.array(found);
+      return found.reply();
     });
   }
 

@@ -385,7 +385,8 @@ class SlotLocksTest {
       restart();
     }
     CompletableFuture<String> count = range(RangeExecutor::count);
-    CompletableFuture<String> names = range((ranges, task) -> ranges.keys(task, KeyFilter.ALL));
+    CompletableFuture<String> names = range(
+        (ranges, task) -> ranges.keys(task, KeyFilter.ALL, Runnable::run));
     until(() -> executor.locks().waiting() == 2);
     ask(new Message.Commit(FIRST));
     assertThat(count.join()).isEqualTo(":2");

@@ -58,6 +58,15 @@ class WorkersTest {
   }
 
   @Test
+  void twoBusyTablesLeaveAPlaceInTheLineForAThird() {
+    for (int i = 0; i < 10; i++) {
+      offer(GREEDY, "greedy");
+      offer(MODEST, "modest");
+    }
+    assertThat(offer(THIRD, "third")).isTrue();
+  }
+
+  @Test
   void anIdleThreadIsReused() {
     Thread first = threadOfNextWork();
     await().until(() -> first.getState() == Thread.State.TIMED_WAITING);

@@ -172,7 +172,8 @@ class RangeExecutorTest {
   void countKeysAndFlushWorkOnAllSlots() {
     Set<String> names = fill(120);
     assertThat(run(ranges::count)).isEqualTo(":120");
-    assertThat(new TreeSet<>(words("[0, " + run(task -> ranges.keys(task, KeyFilter.ALL)) + "]")))
+    assertThat(
+        new TreeSet<>(words("[0, " + run(task -> ranges.keys(task, KeyFilter.ALL, Runnable::run)) + "]")))
         .isEqualTo(names);
     assertThat(run(ranges::flush)).isEqualTo("+OK");
     assertThat(run(ranges::count)).isEqualTo(":0");
@@ -196,7 +197,7 @@ class RangeExecutorTest {
       }
       return isFree;
     }).join();
-    assertThat(words("[0, " + run(task -> ranges.keys(task, aWhileUnlocked)) + "]")).hasSize(1)
+    assertThat(words("[0, " + run(task -> ranges.keys(task, aWhileUnlocked, Runnable::run)) + "]")).hasSize(1)
         .allMatch(key -> key.endsWith("a"));
   }
 
@@ -204,7 +205,8 @@ class RangeExecutorTest {
   void keysIsRefusedRatherThanCollectedBeyondTheLimit() {
     fill(100);
     ranges = new RangeExecutor(engine.executor(), 1000);
-    assertThat(run(task -> ranges.keys(task, KeyFilter.ALL))).contains("longer than 1000 bytes; use SCAN");
+    assertThat(run(task -> ranges.keys(task, KeyFilter.ALL, Runnable::run)))
+        .contains("longer than 1000 bytes; use SCAN");
   }
 
   @Test
@@ -231,7 +233,7 @@ class RangeExecutorTest {
   void anEmptySlotThatHasMovedIsNotPassedOver() {
     engine.movedSlot = 3;
     assertThat(run(ranges::flush)).isEqualTo("WRONG_EPOCH");
-    assertThat(run(task -> ranges.keys(task, KeyFilter.ALL))).isEqualTo("WRONG_EPOCH");
+    assertThat(run(task -> ranges.keys(task, KeyFilter.ALL, Runnable::run))).isEqualTo("WRONG_EPOCH");
     assertThat(engine.scan(ranges, 0, SLOTS - 1, 0, 10)).isEqualTo("WRONG_EPOCH");
   }
 
@@ -273,7 +275,7 @@ class RangeExecutorTest {
     engine.followers = followers;
     ranges = new RangeExecutor(engine.executor(), 64 << 20);
     Map<String, Consumer<RangeTask>> reads = Map.of(":1", ranges::count, "[a]",
-        task -> ranges.keys(task, KeyFilter.ALL), "[0, [a]]",
+        task -> ranges.keys(task, KeyFilter.ALL, Runnable::run), "[0, [a]]",
         task -> ranges.scan(task, new ScanQuery(0, 10, KeyFilter.ALL)));
 
     reads.forEach((reply, read) -> {

@@ -81,7 +81,8 @@ public final class RangeCommands implements RangeRunner {
         case COMPACT, COMPACTRANGE -> compact(task, command, args);
         case DBSIZE -> count(task, args);
         case FLUSHDB, FLUSHALL -> flush(task, args);
-        case KEYS -> executor.keys(task, narrowed(task, request, ScanOptions.matching(args.takeBytes())));
+        case KEYS -> executor.keys(task, narrowed(task, request, ScanOptions.matching(args.takeBytes())),
+            retry -> pool.again(task.table(), retry));
         case RANDOMKEY -> executor.randomKey(task, random);
         case SCAN -> executor.scan(task, scanQuery(task, request));
         case SCANX -> executor.ordered(task, KeyRangeOptions.parseFrom(args));

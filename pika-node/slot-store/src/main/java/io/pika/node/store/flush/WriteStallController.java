@@ -55,6 +55,10 @@ public final class WriteStallController {
     return bytes.get();
   }
 
+  public long capacityBytes() {
+    return options.tierBytes();
+  }
+
   void grew(long more) {
     boolean mayEndWaiting = more < 0 && isOut();
     bytes.addAndGet(more);

@@ -95,7 +95,7 @@ public final class SlotCursor implements AutoCloseable {
       if (least == null) {
         return false;
       }
-      meter.step();
+      meter.step(least);
       if (take(least)) {
         return true;
       }

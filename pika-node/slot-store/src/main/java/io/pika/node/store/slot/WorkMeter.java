@@ -1,7 +1,10 @@
 package io.pika.node.store.slot;
 
 import io.pika.node.store.api.TooMuchWorkException;
+import io.pika.node.store.memtable.Memtable;
+import io.pika.node.store.memtable.MemtableCursor;
 import java.time.InstantSource;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +21,18 @@ public final class WorkMeter {
   /** Steps between two looks at the clock. */
   private static final int LOOK_EVERY = 64;
 
+  /** The heap that a row takes beside its bytes. */
+  private static final int ROW_BYTES = 64;
+  private static final int REPORT_EVERY_BYTES = 256 << 10;
+
   private final InstantSource clock;
   private long left = UNBOUNDED;
   private long untilMs = Long.MAX_VALUE;
   private int sinceLook;
   private long spent;
+  private long touchedBytes;
+  private long nextReportBytes = Long.MAX_VALUE;
+  private LongConsumer watcher = _ -> {};
 
   public WorkMeter(InstantSource clock) {
     this.clock = clock;
@@ -53,31 +63,43 @@ public final class WorkMeter {
     untilMs = steps == UNBOUNDED ? Long.MAX_VALUE : clock.millis() + MOST_MS;
   }
 
+  /** Tells now and then how much memory all the rows read and written would take. The listener may throw {@link TooMuchWorkException}. */
+  public void watch(LongConsumer listener) {
+    watcher = listener;
+    nextReportBytes = touchedBytes + REPORT_EVERY_BYTES;
+  }
+
   public boolean isBounded() { return left != UNBOUNDED; }
 
   /** Runs something that is not counted. */
   public void pause(Runnable work) {
     long steps = left;
     long until = untilMs;
+    long report = nextReportBytes;
     bound(UNBOUNDED);
+    nextReportBytes = Long.MAX_VALUE;
     try {
       work.run();
     } finally {
       left = steps;
       untilMs = until;
+      nextReportBytes = report;
     }
   }
 
   public void step() {
+    touch(ROW_BYTES);
     spend(1);
   }
 
   /** The bytes of a value, without the step to it. */
   void bytes(int length) {
+    touch(length);
     spend(length / BYTES_PER_STEP);
   }
 
   public void step(byte[] value) {
+    touch((long) ROW_BYTES + value.length);
     spend(1 + value.length / BYTES_PER_STEP);
   }
 
@@ -86,8 +108,19 @@ public final class WorkMeter {
     spend(entries / COPIED_PER_STEP);
   }
 
+  /** Entries of the write buffer that a range delete is about to remove one by one. */
+  public void remove(@Nullable Memtable layer, byte[] from, byte[] to) {
+    if (isBounded()) {
+      MemtableCursor entries = new MemtableCursor(layer, from, to);
+      for (byte[] key = entries.ceiling(from); key != null; key = entries.higher(key)) {
+        step();
+      }
+    }
+  }
+
   /** A key that was looked up. */
   public byte @Nullable [] read(byte @Nullable [] found) {
+    touch(found == null ? 0 : (long) ROW_BYTES + found.length);
     spend(found == null ? 1 : 1 + found.length / BYTES_PER_STEP);
     return found;
   }
@@ -96,6 +129,14 @@ public final class WorkMeter {
   public void other(int steps) {
     sinceLook = LOOK_EVERY;
     spend(steps);
+  }
+
+  private void touch(long bytes) {
+    touchedBytes += bytes;
+    if (touchedBytes >= nextReportBytes) {
+      nextReportBytes = touchedBytes + REPORT_EVERY_BYTES;
+      watcher.accept(touchedBytes);
+    }
   }
 
   private void spend(int steps) {

@@ -1,0 +1,138 @@
+package io.pika.node.engine.executor;
+
+import io.pika.node.engine.spi.TaskReply;
+import io.pika.node.engine.spi.Verdict;
+import io.pika.node.store.api.TooMuchWorkException;
+import io.pika.proxy.memory.Charge;
+import io.pika.proxy.memory.Holder;
+import io.pika.proxy.memory.TenantMemory;
+import io.pika.proxy.protocol.Reply;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Charges what one long command builds to its tenant. Its size is not known in advance, so the charge grows while it runs. A command that
+ * cannot grow is undone, waits for a larger reservation without a lock or a worker, and starts again. One thread at a time.
+ */
+public final class CommandMemory {
+  /** The number of workers bounds the sum of smaller commands. */
+  private static final long UNCHARGED_BYTES = 1 << 20;
+  private static final long MIN_RETRY_BYTES = 16 << 20;
+
+  /** Null if nothing is charged. */
+  private final @Nullable TenantMemory memory;
+  private final int account;
+  private @Nullable Charge charge;
+  /** The reservation to wait for; 0 unless the command was stopped. */
+  private long wantedBytes;
+
+  CommandMemory(@Nullable TenantMemory memory, int account) {
+    this.memory = memory;
+    this.account = account;
+  }
+
+  /**
+   * Tells that the command holds this much now.
+   *
+   * @throws TooMuchWorkException it must be undone, and {@link #await} its memory
+   */
+  public void require(long bytes) {
+    if (memory == null || bytes <= UNCHARGED_BYTES) {
+      return;
+    }
+    // More than half, so that only one command of that size runs at a time. Its own limits bound it, and the rest stays free for requests.
+    long maxBytes = memory.limitBytes() / 5 * 3;
+    Charge held = charge == null ? memory.open(account, Holder.NOT_EVICTABLE) : charge;
+    charge = held;
+    if (held.bytes() < Math.min(bytes, maxBytes)
+        && !held.tryReserve(Math.min(bytes + bytes / 4, maxBytes), () -> {})) {
+      wantedBytes = Math.min(Math.max(4 * bytes, MIN_RETRY_BYTES), maxBytes);
+      throw new TooMuchWorkException();
+    }
+  }
+
+  /** Whether {@link #require} has stopped the command. */
+  public boolean isShort() { return wantedBytes > 0; }
+
+  /** Gives up what the undone command held, and calls back on another thread when it may start again or must be refused. */
+  public void await(Runnable retry, Consumer<Reply.Err> refuse) {
+    await(LongCommands.MAX_WAIT_MS, retry, refuse);
+  }
+
+  void await(long timeoutMs, Runnable retry, Consumer<Reply.Err> refuse) {
+    Charge held = Objects.requireNonNull(charge);
+    long bytes = wantedBytes;
+    wantedBytes = 0;
+    held.set(0);
+    Thread.ofVirtual().name("await-memory").start(() -> {
+      if (reserve(held, bytes, timeoutMs)) {
+        retry.run();
+      } else {
+        release();
+        refuse.accept(LongCommands.OVERDUE);
+      }
+    });
+  }
+
+  private static boolean reserve(Charge held, long bytes, long timeoutMs) {
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    Semaphore possible = new Semaphore(0);
+    try {
+      while (!held.tryReserve(bytes, possible::release)) {
+        if (!possible.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+          return false;
+        }
+      }
+      return true;
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** The command has ended, and only its reply is left. Returns whether that is charged. */
+  boolean keep(long replyBytes) {
+    if (charge == null || replyBytes <= UNCHARGED_BYTES) {
+      release();
+      return false;
+    }
+    charge.stopWaiting();
+    charge.set(Math.min(replyBytes, charge.bytes()));
+    return true;
+  }
+
+  /** Releases the memory once the reply has been handed over, which can be long after the command has ended. */
+  public TaskReply releasedAfter(TaskReply receiver) {
+    return new TaskReply() {
+      @Override
+      public void done(Reply reply) {
+        try {
+          receiver.done(reply);
+        } finally {
+          release();
+        }
+      }
+
+      @Override
+      public void waits(Reply reply) {
+        receiver.waits(reply);
+      }
+
+      @Override
+      public void refused(Verdict why) {
+        release();
+        receiver.refused(why);
+      }
+    };
+  }
+
+  void release() {
+    if (charge != null) {
+      charge.close();
+      charge = null;
+    }
+  }
+}
