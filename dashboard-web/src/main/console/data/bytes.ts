@@ -65,3 +65,10 @@ export function formatJson(text: string): string | undefined {
     return token === ':' ? ': ' : token;
   }).join('');
 }
+
+const PREVIEW_CHARS = 300;
+
+export function preview(value: Bytes): string {
+  const text = escape(value);
+  return text.length > PREVIEW_CHARS ? `${text.slice(0, PREVIEW_CHARS)}…` : text;
+}

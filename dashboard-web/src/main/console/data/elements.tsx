@@ -5,13 +5,14 @@ import { Confirm } from '../ui/dialog';
 import { FormDialog } from '../ui/form-dialog';
 import { Answer, Button } from '../ui/parts';
 import { t } from '../words/words';
-import { escape, toText, type Bytes } from './bytes';
-import { write, type Source } from './client';
+import { preview, toText, type Bytes } from './bytes';
+import type { Source } from './client';
+import { addElement, removeElement, replaceElement } from './edits';
 import { useElementFields } from './fields';
-import { addCommand, readElements, removeCommand, replaceCommand, type CollectionType, type Element } from './keys';
+import { readElements, type CollectionType, type Element } from './keys';
+import type { Save } from './overwrite';
 import { usePages } from './pages';
 
-const PREVIEW_CHARS = 300;
 const ID_TITLES = { hash: 'data.field', list: 'data.index', zset: 'data.score', stream: 'data.entryId' } as const;
 
 interface Props {
@@ -19,16 +20,12 @@ interface Props {
   name: Bytes;
   type: CollectionType;
   version: number;
+  save: Save;
   onChanged: () => void;
 }
 
-export function preview(value: Bytes): string {
-  const text = escape(value);
-  return text.length > PREVIEW_CHARS ? `${text.slice(0, PREVIEW_CHARS)}…` : text;
-}
-
 export function Elements(props: Props): JSX.Element {
-  const { table, name, type, version, onChanged } = props;
+  const { table, name, type, version, save, onChanged } = props;
   const [asked, pager] = usePages((cursor) => readElements(table, name, type, cursor), version);
   const [editing, setEditing] = useState<{ element?: Element }>();
   const [removing, setRemoving] = useState<Element>();
@@ -55,17 +52,17 @@ export function Elements(props: Props): JSX.Element {
       {editing && <ElementDialog {...props} element={editing.element} onClose={() => setEditing(undefined)} />}
       {removing && (
         <Confirm title={t('data.removeElement')} text={<code>{preview(type === 'hash' || type === 'stream' ? removing.id : removing.value)}</code>} action={t('data.remove')}
-          order={() => write(table, [removeCommand(name, type, removing)]).then(onChanged)} onClose={() => setRemoving(undefined)} />
+          order={() => save(removeElement(name, type, removing)).then(onChanged)} onClose={() => setRemoving(undefined)} />
       )}
     </>
   );
 }
 
-function ElementDialog({ table, name, type, element, onChanged, onClose }: Props & { element?: Element; onClose: () => void }): JSX.Element {
+function ElementDialog({ name, type, element, save, onChanged, onClose }: Props & { element?: Element; onClose: () => void }): JSX.Element {
   const [fields, typed] = useElementFields(type, element);
-  const save = async (): Promise<void> => {
-    await write(table, [element ? replaceCommand(name, type, element, typed()) : addCommand(name, type, typed())]);
+  const submit = async (): Promise<void> => {
+    await save(element ? replaceElement(name, type, element, typed()) : addElement(name, type, typed()));
     onChanged();
   };
-  return <FormDialog title={element ? t('data.editElement') : t('data.addElement')} action={t('save')} submit={save} onClose={onClose}>{fields}</FormDialog>;
+  return <FormDialog title={element ? t('data.editElement') : t('data.addElement')} action={t('save')} submit={submit} onClose={onClose}>{fields}</FormDialog>;
 }

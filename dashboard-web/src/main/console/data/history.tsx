@@ -5,10 +5,9 @@ import { exactClock, momentMs } from '../derive/times';
 import { useAsked } from '../live/asked';
 import { Answer, Badge, Button, Card, Text } from '../ui/parts';
 import { t } from '../words/words';
-import type { Bytes } from './bytes';
+import { preview, type Bytes } from './bytes';
 import { findAround, findChanges, type Change } from './changes';
 import { bytes } from './client';
-import { preview } from './elements';
 import { usePages } from './pages';
 
 const TYPING_PAUSE_MS = 400;

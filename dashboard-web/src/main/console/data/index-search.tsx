@@ -4,9 +4,8 @@ import { useState } from 'preact/hooks';
 import { useAsked } from '../live/asked';
 import { Answer, Button, Select, Text } from '../ui/parts';
 import { say, t } from '../words/words';
-import { escape, fromText, type Bytes } from './bytes';
+import { escape, fromText, preview, type Bytes } from './bytes';
 import { bytes, list, pairs, read, type Source } from './client';
-import { preview } from './elements';
 import type { Page } from './keys';
 import { usePages } from './pages';
 

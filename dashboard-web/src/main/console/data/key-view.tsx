@@ -8,12 +8,14 @@ import { FormDialog } from '../ui/form-dialog';
 import { note, useOrder } from '../ui/orders';
 import { Answer, Button, Card, Quiet, Text, Trouble } from '../ui/parts';
 import { say, t } from '../words/words';
-import { escape, unescape, type Bytes } from './bytes';
+import { escape, preview, unescape, type Bytes } from './bytes';
 import { write, type Source } from './client';
-import { Elements, preview } from './elements';
+import { deleteKey, saveText, setTtl } from './edits';
+import { Elements } from './elements';
 import { checkedTtl, draftOf, TtlField, ValueField, valueOf } from './fields';
 import { KeyHistory } from './history';
 import { isKnownType, isTextType, MAX_STRING_BYTES, readFacts, readText, type KeyFacts, type TextType } from './keys';
+import { useSave, type Save } from './overwrite';
 
 interface Props {
   table: Source;
@@ -28,6 +30,7 @@ export function KeyView(props: Props): JSX.Element {
   const { table, name } = props;
   const [version, setVersion] = useState(0);
   const asked = useAsked(() => readFacts(table, name), [table, name]);
+  const [save, prompt] = useSave(table);
   const refresh = (): void => {
     asked.again();
     setVersion((before) => before + 1);
@@ -41,9 +44,9 @@ export function KeyView(props: Props): JSX.Element {
           <div><dt>{isTextType(facts.type) ? t('size') : t('elements')}</dt><dd>{isTextType(facts.type) ? say.bytes(facts.length) : say.whole(facts.length)}</dd></div>
           <div><dt>{t('data.expires')}</dt><dd>{facts.ttlMs < 0 ? t('never') : say.duration(facts.ttlMs / 1000)}</dd></div>
         </dl>
-        {!table.asOf && <Actions {...props} ttlMs={facts.ttlMs} onChanged={refresh} />}
-        {isTextType(facts.type) && <StringValue key={`${version} ${facts.type}`} table={table} name={name} type={facts.type} onChanged={refresh} />}
-        {isKnownType(facts.type) && !isTextType(facts.type) && <Elements key={facts.type} table={table} name={name} type={facts.type} version={version} onChanged={refresh} />}
+        {!table.asOf && <Actions {...props} facts={facts} save={save} onChanged={refresh} />}
+        {isTextType(facts.type) && <StringValue key={`${version} ${facts.type}`} table={table} name={name} type={facts.type} save={save} onChanged={refresh} />}
+        {isKnownType(facts.type) && !isTextType(facts.type) && <Elements key={facts.type} table={table} name={name} type={facts.type} version={version} save={save} onChanged={refresh} />}
       </>
     );
   };
@@ -52,17 +55,18 @@ export function KeyView(props: Props): JSX.Element {
       {asked.value && <Trouble error={asked.error} />}
       <Answer asked={asked}>{content}</Answer>
       {props.onTime && <KeyHistory table={table.name} name={name} version={version} onChoose={props.onTime} />}
+      {prompt}
     </Card>
   );
 }
 
-function Actions({ table, name, ttlMs, onChanged, onGone }: Props & { ttlMs: number; onChanged: () => void }): JSX.Element {
+function Actions({ table, name, facts, save, onChanged, onGone }: Props & { facts: KeyFacts; save: Save; onChanged: () => void }): JSX.Element {
+  const { ttlMs } = facts;
   const [open, setOpen] = useState<'ttl' | 'rename' | 'delete'>();
   const [typed, setTyped] = useState('');
   const close = (): void => setOpen(undefined);
   const expire = async (): Promise<void> => {
-    const seconds = checkedTtl(typed);
-    await write(table, [seconds ? ['EXPIRE', name, seconds] : ['PERSIST', name]]);
+    await save(setTtl(name, facts, checkedTtl(typed)));
     onChanged();
   };
   const rename = async (): Promise<void> => {
@@ -82,7 +86,7 @@ function Actions({ table, name, ttlMs, onChanged, onGone }: Props & { ttlMs: num
         </FormDialog>
       )}
       {open === 'delete' && (
-        <Confirm title={t('data.deleteKey')} text={<code>{preview(name)}</code>} action={t('delete')} order={() => write(table, [['UNLINK', name]]).then(() => onGone())} onClose={close} />
+        <Confirm title={t('data.deleteKey')} text={<code>{preview(name)}</code>} action={t('delete')} order={() => save(deleteKey(name, facts)).then(() => onGone())} onClose={close} />
       )}
     </span>
   );
@@ -92,6 +96,7 @@ interface StringProps {
   table: Source;
   name: Bytes;
   type: TextType;
+  save: Save;
   onChanged: () => void;
 }
 
@@ -100,16 +105,16 @@ function StringValue(props: StringProps): JSX.Element {
   return <Answer asked={asked}>{(value) => <StringForm {...props} value={value} />}</Answer>;
 }
 
-function StringForm({ table, name, type, value, onChanged }: StringProps & { value: Bytes }): JSX.Element {
+function StringForm({ table, name, type, value, save, onChanged }: StringProps & { value: Bytes }): JSX.Element {
   const isPartial = value.length > MAX_STRING_BYTES;
   // The part may end inside a UTF-8 sequence.
   const [draft, setDraft] = useState(() => draftOf(isPartial ? value.replace(/[\u00c0-\u00ff][\u0080-\u00bf]{0,3}$/, '') : value));
-  const [save, order] = useOrder(async () => write(table, [type === 'string' ? ['SET', name, valueOf(draft), 'KEEPTTL'] : ['JSON.SET', name, '$', valueOf(draft)]]), () => {
+  const [submit, order] = useOrder(async () => save(saveText(name, type, value, valueOf(draft))), () => {
     note(t('data.saved'));
     onChanged();
   });
   return (
-    <form onSubmit={(event) => { event.preventDefault(); void save(); }}>
+    <form onSubmit={(event) => { event.preventDefault(); void submit(); }}>
       {isPartial && <p class="notice">{t('data.partial', { size: say.bytes(MAX_STRING_BYTES) })}</p>}
       <ValueField draft={draft} onChange={setDraft} readOnly={isPartial || table.asOf !== undefined} />
       <Trouble error={order.error} />

@@ -1,4 +1,4 @@
-/** Finds, reads and changes keys of each type, a page at a time. */
+/** Finds, reads and creates keys of each type, a page at a time. */
 import type { Value } from '../api/data';
 import { ApiError } from '../api/request';
 import { escape, fromText, type Bytes } from './bytes';
@@ -73,20 +73,30 @@ export interface KeyFacts {
   type: string;
   /** Negative without an expiry. */
   ttlMs: number;
+  /** The reply of PEXPIRETIME. */
+  expireAtMs: string;
   /** In bytes or elements. */
   length: number;
 }
 
+export function lengthCommand(key: Bytes, type: string): Command | undefined {
+  return LENGTH[type]?.concat([key]);
+}
+
 export async function readFacts(table: Source, key: Bytes): Promise<KeyFacts> {
-  const [found, ttlMs] = await read(table, ['TYPE', key], ['PTTL', key]);
+  const [found, ttlMs, expireAtMs] = await read(table, ['TYPE', key], ['PTTL', key], ['PEXPIRETIME', key]);
   const type = bytes(found);
-  const measure = LENGTH[type];
-  const [length = 0] = measure ? await read(table, [...measure, key]) : [];
-  return { type, ttlMs: Number(ttlMs), length: Number(length) };
+  const measure = lengthCommand(key, type);
+  const [length = 0] = measure ? await read(table, measure) : [];
+  return { type, ttlMs: Number(ttlMs), expireAtMs: bytes(expireAtMs), length: Number(length) };
+}
+
+export function textCommand(key: Bytes, type: TextType): Command {
+  return type === 'string' ? ['GETRANGE', key, '0', String(MAX_STRING_BYTES)] : ['JSON.GET', key, 'INDENT', '  ', 'NEWLINE', '\n', 'SPACE', ' '];
 }
 
 export async function readText(table: Source, key: Bytes, type: TextType): Promise<Bytes> {
-  const [text] = await read(table, type === 'string' ? ['GETRANGE', key, '0', String(MAX_STRING_BYTES)] : ['JSON.GET', key, 'INDENT', '  ', 'NEWLINE', '\n', 'SPACE', ' ']);
+  const [text] = await read(table, textCommand(key, type));
   return bytes(text).slice(0, MAX_STRING_BYTES + 1);
 }
 
@@ -126,25 +136,4 @@ if ARGV[1] ~= '' then redis.call('EXPIRE', KEYS[1], ARGV[1]) end`;
 /** Never overwrites a key. The TTL is in seconds, or empty. */
 export function createCommand(key: Bytes, type: KeyType, first: Element, ttl: string): Command {
   return ['EVAL', CREATE, '1', key, ttl, ...addCommand(key, type, first)];
-}
-
-/** An index means another element once the list has shifted, so the old value must still be there. */
-const SET_IN_LIST = `if redis.call('LINDEX', KEYS[1], ARGV[1]) ~= ARGV[2] then return redis.error_reply('ERR the list has changed; refresh it') end
-redis.call('LSET', KEYS[1], ARGV[1], ARGV[3])
-if ARGV[4] then redis.call('LREM', KEYS[1], 1, ARGV[3]) end`;
-
-export function removeCommand(key: Bytes, type: CollectionType, { id, value }: Element): Command {
-  if (type === 'list') return ['EVAL', SET_IN_LIST, '1', key, id, value, `deleted ${crypto.getRandomValues(new Uint32Array(4)).join('')}`, 'remove'];
-  return { hash: ['HDEL', key, id], set: ['SREM', key, value], zset: ['ZREM', key, value], stream: ['XDEL', key, id] }[type];
-}
-
-const REPLACE = `local added = redis.pcall(unpack(ARGV, 4))
-if type(added) == 'table' and added.err then return added end
-redis.call(ARGV[1], ARGV[2], ARGV[3])`;
-
-/** The old element goes only once the new one is there. A refused one then loses nothing, and the key keeps its TTL. */
-export function replaceCommand(key: Bytes, type: CollectionType, old: Element, edited: Element): Command {
-  if (type === 'list') return ['EVAL', SET_IN_LIST, '1', key, old.id, old.value, edited.value];
-  const isSame = type === 'hash' ? old.id === edited.id : old.value === edited.value;
-  return isSame ? addCommand(key, type, edited) : ['EVAL', REPLACE, '1', key, ...removeCommand(key, type, old), ...addCommand(key, type, edited)];
 }

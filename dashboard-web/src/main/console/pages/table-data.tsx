@@ -2,9 +2,8 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Table } from '../api/types';
-import { unescape, type Bytes } from '../data/bytes';
+import { preview, unescape, type Bytes } from '../data/bytes';
 import { write, type Source } from '../data/client';
-import { preview } from '../data/elements';
 import { checkedTtl, TtlField, useElementFields } from '../data/fields';
 import { TimeControl } from '../data/history';
 import { IndexSearch } from '../data/index-search';

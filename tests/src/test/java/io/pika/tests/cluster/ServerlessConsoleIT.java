@@ -115,6 +115,30 @@ final class ServerlessConsoleIT {
     }
   }
 
+  @Test
+  void editsAskBeforeTheyOverwriteAClientsWriteAndKeepTtls() throws IOException {
+    try (Chromium chromium = Chromium.start();
+        ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.smallLayout()).startAll()) {
+      cluster.createTenant("acme", "shared");
+      cluster.api().put("/accounts/acme%2Fdev", Map.of("role", "operator", "password", ACCOUNT_PASSWORD))
+          .good();
+      try (RespConnection client = cluster.gateway().connect()) {
+        client.timeout(ServerlessCluster.TIMEOUT);
+        assertThat(client.call("AUTH", "acme", TestCluster.passwordOf("acme")).text()).isEqualTo("OK");
+        var edits = new ConcurrentEdits(chromium.visitor(browserOptions(cluster)), client);
+        edits.createKeys();
+        logIn(edits.page(), "acme/dev");
+        rows(edits.page(), "Tables").getByText("db0").click();
+        new DataConsole(edits.page(), client).open("Data");
+        edits.saveTexts();
+        edits.editElements();
+        edits.renameAddAndRemoveFields();
+        edits.setTtlAndDelete();
+      }
+      chromium.assertNoComplaints();
+    }
+  }
+
   private static Browser.NewContextOptions browserOptions(ServerlessCluster cluster) {
     return new Browser.NewContextOptions().setViewportSize(1280, 860)
         .setBaseURL("http://127.0.0.1:" + cluster.processes().manager().setting("port"));
