@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Caches at their storage quota. */
 class EvictionIT {
   private static final int QUOTA = 8 << 20;
+  private static final int INDEXED_QUOTA = 4 << 20;
   private static final int VALUE_BYTES = 1000;
   private static final int PIPELINE = 100;
 
@@ -115,6 +116,47 @@ class EvictionIT {
     assertStaysNearQuota(client, "classic");
     call(client, "SET counted 1");
     assertThat(call(client, "OBJECT FREQ counted").number()).isPositive();
+  }
+
+  /** A document has about 450 bytes, and its index rows 2,500. */
+  private void writeDocuments(RespConnection client) throws IOException {
+    for (int first = 0; first < 6000; first += PIPELINE) {
+      for (int i = first; i < first + PIPELINE; i++) {
+        client.send("HSET", "doc:" + i, "body", random.ints(60, 0, 50_000).mapToObj(word -> "w" + word)
+            .collect(Collectors.joining(" ")));
+      }
+      client.flush();
+      for (int i = 0; i < PIPELINE; i++) {
+        assertThat(client.read()).isEqualTo(new RespValue.Int(1));
+      }
+    }
+  }
+
+  @Test
+  void indexRowsCountWithTheirDocuments() throws IOException {
+    RespConnection client = tenant("indexed", INDEXED_QUOTA);
+    call(client, "CONFIG SET maxmemory-policy allkeys-lru", "FT.CREATE texts SCHEMA body TEXT");
+    writeDocuments(client);
+
+    eventually(() -> assertThat(call(client, "DBSIZE").number()).isBetween(1000L, 1500L));
+    cluster.suspend("indexed/db0");
+    eventually(
+        () -> assertThat(info(client, "used_memory")).isBetween(INDEXED_QUOTA * 7L / 10,
+            INDEXED_QUOTA * 12L / 10));
+    eventually(() -> assertThat(call(client, "FT.SEARCH texts * LIMIT 0 0").items().getFirst())
+        .isEqualTo(call(client, "DBSIZE")));
+    call(client, "SET still accepted");
+  }
+
+  @Test
+  void aBackfillEvictsAlthoughNoKeyIsWritten() throws IOException {
+    RespConnection client = tenant("backfilled", INDEXED_QUOTA);
+    call(client, "CONFIG SET maxmemory-policy allkeys-lru");
+    writeDocuments(client);
+    assertThat(call(client, "DBSIZE").number()).isEqualTo(6000);
+
+    call(client, "FT.CREATE texts SCHEMA body TEXT");
+    eventually(() -> assertThat(call(client, "DBSIZE").number()).isBetween(1000L, 1500L));
   }
 
   @Test

@@ -1,28 +1,37 @@
 package io.pika.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.search.schema.Catalog;
 import io.pika.node.store.api.ElementWalk;
+import io.pika.node.store.api.Elements;
 import io.pika.testkit.dataset.SearchModel;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Random;
+import java.util.SequencedMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SearchTest {
   private static final String BOOKS = """
@@ -194,6 +203,33 @@ class SearchTest {
     assertThat(client.call("PKCOST").number()).isBetween(10L, 20L);
     client.call("PKPATTERNMATCHDEL", "k*");
     assertThat(rows(1)).as("the counters and the stamp of the centroids").hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"text TEXT", "tags TAG", "number NUMERIC", "point GEO",
+      "text TEXT NOINDEX SORTABLE",
+      "v VECTOR FLAT 6 TYPE INT8 DIM 64 DISTANCE_METRIC L2",
+      "v VECTOR HNSW 6 TYPE INT8 DIM 64 DISTANCE_METRIC L2"})
+  void evictionCountsTheIndexRowsOfEveryFieldType(String field) throws IOException {
+    client.call("SELECT", "1");
+    client.call(("FT.CREATE i PREFIX 1 doc: SCHEMA " + field).split(" ", -1));
+    Random random = new Random(1);
+    SequencedMap<Bytes, Long> documents = new LinkedHashMap<>();
+    for (int i = 0; i < 200; i++) {
+      String key = (i % 2 == 0 ? "doc:" : "other:") + i;
+      String words = random.ints(i == 50 ? 500 : 20, 0, 10_000).mapToObj(word -> "w" + word)
+          .collect(Collectors.joining(","));
+      byte[] vector = new byte[32];
+      random.nextBytes(vector);
+      client.call("HSET", key, "text", words, "tags", words, "number", Integer.toString(i), "point",
+          "13.4,52.5",
+          "v", HexFormat.of().formatHex(vector));
+      documents.put(Bytes.of(key.getBytes(StandardCharsets.UTF_8)), 150L + 2L * words.length());
+    }
+    long stored = rows(1).stream().mapToLong(row -> Elements.ROW_BYTES + row.length() / 2).sum();
+    long estimate = node.executor().oneSlot().run(1, 0, 1,
+        (_, keys) -> node.executor().store().indexBytes(keys, documents));
+    assertThat(estimate).isCloseTo(stored, withinPercentage(20));
   }
 
   private List<RespValue> neighbors(String vector, int effort) throws IOException {

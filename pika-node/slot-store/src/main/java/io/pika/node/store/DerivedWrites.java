@@ -94,6 +94,9 @@ record DerivedWrites(Batch batch, SlotView view) {
     if (view.changes != null) {
       view.changes.changed(collection);
     }
+    if (view.accesses != null) {
+      view.accesses.written();
+    }
   }
 
   static boolean isBackfill(byte[] listing) {

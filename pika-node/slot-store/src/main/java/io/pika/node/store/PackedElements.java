@@ -51,6 +51,9 @@ final class PackedElements implements Elements {
   }
 
   @Override
+  public boolean isPacked() { return unpacked == null; }
+
+  @Override
   public boolean has(byte[] name) {
     if (unpacked != null) {
       return unpacked.has(name);

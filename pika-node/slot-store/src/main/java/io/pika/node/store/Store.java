@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.core.model.FeatureLevel;
 import io.pika.node.admission.AdmissionController;
 import io.pika.node.log.DamagedLogException;
@@ -13,6 +14,7 @@ import io.pika.node.log.disk.Disk;
 import io.pika.node.log.disk.RealDisk;
 import io.pika.node.store.api.ChangeListener;
 import io.pika.node.store.api.KeyAccesses;
+import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.RemoteStats;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.StoreException.Kind;
@@ -46,6 +48,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -267,6 +270,12 @@ public final class Store implements AutoCloseable {
   /** Set before the first write. */
   public void indexWith(DocumentIndexer documents) {
     indexer = documents;
+  }
+
+  /** See {@link DocumentIndexer#storedBytes}. Under the slot's lock; it may miss the cache. */
+  public long indexBytes(KeySpace slot, SequencedMap<Bytes, Long> documents) {
+    DocumentIndexer known = indexer;
+    return known == null || documents.isEmpty() ? 0 : known.storedBytes(slot, documents);
   }
 
   boolean tellsExpired() {

@@ -5,13 +5,13 @@ import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeyRange;
 import io.pika.node.store.api.KeySpace;
-import io.pika.node.store.format.PackedRows;
 import io.pika.node.type.generic.KeySize;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
  * Walks over a table's keys in circles, a page at a time, and learns their mean size. Sequential pages cost far fewer reads than random
@@ -19,8 +19,7 @@ import java.util.Optional;
  */
 final class KeySweep {
   private static final int PAGE_KEYS = 256;
-  /** What a storage server counts for a row beside its name and value. */
-  private static final int ROW_BYTES = 18;
+  private static final double SETTLED_CHANGE = 0.05;
 
   private final SlotExecutor executor;
   private final int table;
@@ -30,11 +29,12 @@ final class KeySweep {
   private long bytes;
   /** Of the last complete circle; 0 before it. */
   private double meanBytes;
+  private boolean unsettled;
 
   /** A live key, without its value. */
-  record Seen(int slot, Bytes key, long expireAtMs, long bytes) {}
+  record Seen(int slot, Bytes key, long expireAtMs) {}
 
-  private record Page(List<Seen> seen, Optional<Bytes> next) {}
+  private record Page(List<Seen> seen, long bytes, Optional<Bytes> next) {}
 
   KeySweep(SlotExecutor executor, int table) {
     this.executor = executor;
@@ -46,19 +46,21 @@ final class KeySweep {
     slotIndex %= slots.size();
     int slot = slots.get(slotIndex);
     Page page = executor.oneSlot().runIgnoringLock(table, slot, executor.leadership().epoch(table, slot),
-        (_, space) -> read(space, from));
+        (_, space) -> read(space));
     keys += page.seen.size();
-    bytes += page.seen.stream().mapToLong(Seen::bytes).sum();
+    bytes += page.bytes;
     from = page.next.orElse(Bytes.EMPTY).array();
     if (page.next.isEmpty() && ++slotIndex == slots.size()) {
-      meanBytes = keys == 0 ? meanBytes : (double) bytes / keys;
+      double measured = keys == 0 ? meanBytes : (double) bytes / keys;
+      unsettled = hasCircled() && Math.abs(measured - meanBytes) > SETTLED_CHANGE * meanBytes;
+      meanBytes = measured;
       keys = 0;
       bytes = 0;
     }
     return page.seen;
   }
 
-  private static Page read(KeySpace space, byte[] from) {
+  private Page read(KeySpace space) {
     Map<Bytes, Entry> entries = new LinkedHashMap<>();
     long[] valueBytes = {0};
     byte[] next = space.walk(new KeyRange(from, null, KeyRange.Order.UP), PAGE_KEYS, (key, entry) -> {
@@ -70,21 +72,29 @@ final class KeySweep {
       return true;
     });
     List<Seen> seen = new ArrayList<>(entries.size());
-    entries.forEach((key, entry) -> seen
-        .add(new Seen(space.slot(), key, entry.expireAtMs(), size(space, key.array(), entry))));
-    return new Page(seen, Optional.ofNullable(next).map(Bytes::of));
-  }
-
-  private static long size(KeySpace space, byte[] key, Entry entry) {
-    long rows = !entry.hasElements()
-        || entry.head().size() <= PackedRows.MAX_ELEMENTS ? 1 : entry.head().size();
-    return KeySize.bytes(space, key, entry) + rows * ROW_BYTES
-        + (entry.expires() ? ROW_BYTES + key.length : 0);
+    SequencedMap<Bytes, Long> documents = new LinkedHashMap<>();
+    long pageBytes = 0;
+    for (Map.Entry<Bytes, Entry> each : entries.entrySet()) {
+      Entry entry = each.getValue();
+      seen.add(new Seen(space.slot(), each.getKey(), entry.expireAtMs()));
+      long size = KeySize.storedBytes(space, each.getKey().array(), entry);
+      pageBytes += size;
+      if (entry.type() == Entry.HASH || entry.type() == Entry.JSON) {
+        documents.put(each.getKey(), size);
+      }
+    }
+    pageBytes += executor.store().indexBytes(space, documents);
+    return new Page(seen, pageBytes, Optional.ofNullable(next).map(Bytes::of));
   }
 
   /** Whether {@link #meanBytes} rests on all keys. Part of a circle may have seen only one kind of them. */
   boolean hasCircled() {
     return meanBytes > 0;
+  }
+
+  /** Whether the last two circles disagree. The keys may have changed during the last, so it takes another to know their size. */
+  boolean isUnsettled() {
+    return unsettled;
   }
 
   double meanBytes() {

@@ -168,7 +168,7 @@ final class TableEvictor implements KeyAccesses {
     }
     boolean unknown = !sweep.hasCircled() && fruitlessKeys <= 2 * (keys + now.slots().size())
         && (sweep.progress() < FIRST_LOOK_KEYS || estimatedBytes > target / 2);
-    if (unknown || sweepCreditBytes > Math.min(target / SAMPLES, 1 << 18)) {
+    if (unknown || sweep.isUnsettled() || sweepCreditBytes > Math.min(target / SAMPLES, 1 << 18)) {
       sweepPage(now);
       return true;
     }
@@ -185,8 +185,8 @@ final class TableEvictor implements KeyAccesses {
     loggedBytes = total;
     upperBoundBytes += written;
     if (upperBoundBytes > target) {
-      // One circle is enough for whatever was written meanwhile.
-      sweepCreditBytes = Math.min(sweepCreditBytes + SAMPLES * written, Math.max(estimatedBytes, target));
+      // The rest of this circle and one more are enough for whatever was written meanwhile.
+      sweepCreditBytes = Math.min(sweepCreditBytes + SAMPLES * written, 2 * Math.max(estimatedBytes, target));
     }
   }
 
@@ -194,8 +194,9 @@ final class TableEvictor implements KeyAccesses {
     long nowMs = node.nowMs();
     long sampledBefore = sampledKeys;
     List<KeySweep.Seen> page = sweep.next(now.slots());
+    // By the mean, so that keys which have grown do not use up the credit before their circle ends.
+    sweepCreditBytes = Math.max(0, sweepCreditBytes - (long) (page.size() * sweep.meanBytes()));
     for (KeySweep.Seen seen : page) {
-      sweepCreditBytes = Math.max(0, sweepCreditBytes - seen.bytes());
       if (policy.coversAllKeys() || seen.expireAtMs() != 0) {
         long hash = SlotStatistics.hash(seen.key().array());
         candidates.offer(
@@ -244,11 +245,20 @@ final class TableEvictor implements KeyAccesses {
         .filter(victim -> !(policy.isLru() || policy.isLfu())
             || sketch.score(victim.hash(), nowMs) <= victim.score())
         .toList();
-    int evicted = executor.oneSlot().run(table, slot, executor.leadership().epoch(table, slot),
+    for (int done = 0; done < unused.size();) {
+      done += evictInOneRecord(slot, unused.subList(done, unused.size()), nowMs);
+    }
+  }
+
+  private record Evicted(int tried, int deleted) {}
+
+  /** Returns how many of the victims it took. A slot with search indexes deletes only a few in one record. */
+  private int evictInOneRecord(int slot, List<Candidates.Candidate> victims, long nowMs) {
+    Evicted evicted = executor.oneSlot().run(table, slot, executor.leadership().epoch(table, slot),
         Deletes.of((batch, keys) -> {
+          int tried = new InternalKeys(batch, table, slot).deletesPerRecord(victims.size());
           int deleted = 0;
-          for (Candidates.Candidate victim : unused.subList(0,
-              new InternalKeys(batch, table, slot).deletesPerRecord(unused.size()))) {
+          for (Candidates.Candidate victim : victims.subList(0, tried)) {
             byte[] key = victim.key().array();
             if ((policy.coversAllKeys() || expires(keys, key)) && keys.delete(key)) {
               keys.announce('e', "evicted", key);
@@ -256,10 +266,11 @@ final class TableEvictor implements KeyAccesses {
               deleted++;
             }
           }
-          return deleted;
+          return new Evicted(tried, deleted);
         }));
-    node.countEvicted(table, slot, evicted);
-    compactIfDue((long) (evicted * sweep.meanBytes()), nowMs);
+    node.countEvicted(table, slot, evicted.deleted);
+    compactIfDue((long) (evicted.deleted * sweep.meanBytes()), nowMs);
+    return evicted.tried;
   }
 
   private static boolean expires(KeySpace keys, byte[] key) {

@@ -1,5 +1,6 @@
 package io.pika.node.type.stream;
 
+import io.pika.node.store.api.CollectionHead;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
@@ -71,6 +72,12 @@ public final class OpenStream {
   /** An empty stream that takes the place of whatever the key has, when it is restored. */
   static OpenStream make(KeySpace keys, byte[] key) {
     return new OpenStream(CollectionKey.make(keys, key, Entry.STREAM), keys.nowMs());
+  }
+
+  static long groupsOf(CollectionHead head) {
+    return head.own().length == OWN_BYTES
+        ? ByteBuffer.wrap(head.own()).getLong(OWN_BYTES - 2 * Long.BYTES)
+        : 0;
   }
 
   public long length() {

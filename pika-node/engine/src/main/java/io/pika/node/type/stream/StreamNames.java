@@ -22,10 +22,10 @@ public final class StreamNames {
   static final byte[] GROUPS = {'g'};
   static final byte[] GROUPS_END = {'g' + 1};
 
-  private static final byte PENDING_OF_CONSUMER = 'c';
-  private static final byte CONSUMER_NUMBER = 'k';
-  private static final byte CONSUMER = 'n';
-  private static final byte PENDING = 'p';
+  static final byte PENDING_OF_CONSUMER = 'c';
+  static final byte CONSUMER_NUMBER = 'k';
+  static final byte CONSUMER = 'n';
+  static final byte PENDING = 'p';
   /** The kinds of which every element belongs to one group. */
   private static final byte[] OF_GROUP = {PENDING_OF_CONSUMER, CONSUMER_NUMBER, CONSUMER, PENDING};
 

@@ -91,7 +91,7 @@ record DocumentUpdate(IndexRows index, Centroids.Loader centroids, Bytes key) {
   }
 
   /** A point is listed under its latitude. */
-  private static Set<Bytes> postings(Field field, DocumentRow row) {
+  static Set<Bytes> postings(Field field, DocumentRow row) {
     FieldValues values = row.of(field);
     Set<Bytes> prefixes = new HashSet<>();
     Stream.concat(values.terms().stream(), values.stems().stream().filter(stem -> !stem.isEmpty())).distinct()

@@ -12,7 +12,7 @@ import org.apache.lucene.util.VectorUtil;
  * <pre>| component i8 ... | scale f32 | squared length f32 |</pre>
  */
 public final class Quantized {
-  private static final int TRAILER_BYTES = 2 * Float.BYTES;
+  static final int TRAILER_BYTES = 2 * Float.BYTES;
 
   private final byte[] stored;
   /** With zeros for the trailer, so that a product with a stored row needs no copy of the row. */

@@ -18,6 +18,7 @@ import io.pika.node.store.collection.DocumentIndexer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,12 @@ public final class SlotIndexer implements DocumentIndexer {
   private void updateOne(IndexRows rows, Bytes key) {
     new DocumentUpdate(rows, centroids, key).run();
     updates.increment();
+  }
+
+  @Override
+  public long storedBytes(KeySpace slot, SequencedMap<Bytes, Long> documents) {
+    return catalog(slot).indexes().stream()
+        .mapToLong(index -> new IndexSize(new IndexRows(slot, index)).estimate(documents)).sum();
   }
 
   /** Stores another catalog: drops the rows of indexes that are gone, and starts the backfill of new or altered ones. */

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 public interface Elements {
   /** The first name. */
   byte[] FROM_START = {};
+  /** What a storage server meters for an element beside its name and value: two lengths, a tag and the collection's id. */
+  int ROW_BYTES = 2 * Integer.BYTES + 1 + Long.BYTES;
 
   /**
    * An in-memory form of some of a collection's rows, such as a search tree over them. The store may keep it between commands, see
@@ -74,6 +76,11 @@ public interface Elements {
    */
   default @Nullable DecodedRows takeDecoded() {
     return null;
+  }
+
+  /** Whether the elements are stored in their key's entry, instead of as rows of their own. */
+  default boolean isPacked() {
+    return false;
   }
 
   /** The size up to which {@link #keepDecoded} is likely to keep an object. */

@@ -3,6 +3,7 @@ package io.pika.node.store.collection;
 import io.pika.core.bytes.Bytes;
 import io.pika.node.store.api.KeySpace;
 import java.util.List;
+import java.util.SequencedMap;
 
 /**
  * Keeps secondary indexes in step with a slot's hashes and JSON documents. The store calls it below the commands, within their
@@ -19,6 +20,13 @@ public interface DocumentIndexer {
 
   /** Brings the rows of these keys up to date. The keys may be gone, or unchanged. */
   void update(KeySpace slot, List<Bytes> keys);
+
+  /**
+   * Estimates the stored bytes of the index rows of these keys, from a bounded sample.
+   *
+   * @param documents hashes and JSON documents, with their own stored bytes
+   */
+  long storedBytes(KeySpace slot, SequencedMap<Bytes, Long> documents);
 
   /** Indexes some of the keys that were there before their index. Returns whether more are left. */
   boolean backfill(KeySpace slot);
