@@ -47,7 +47,7 @@ export const elasticEn = {
   'log.raft': 'A majority commits every write, and elects leaders without a manager.',
   'pool.shared': 'Shared: {count} of {max} tenants',
   'promotion.crash': 'It is isolated now, because it may have crashed a shared node.',
-  'promotion.load': 'It is busy now.',
+  'promotion.load': 'It is busy now, or has sent a large request.',
   'raft.group': 'Raft group {id}',
   'raft.lag': 'Lag (entries)',
   'raft.replicasHint': 'Three replicas tolerate one failure, five tolerate two.',

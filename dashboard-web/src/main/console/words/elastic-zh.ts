@@ -49,7 +49,7 @@ export const elasticZh: Record<keyof typeof elasticEn, string> = {
   'log.raft': '每次写入由多数派提交，选主不需要管理器。',
   'pool.shared': '共享：{count} / {max} 个租户',
   'promotion.crash': '它可能曾导致共享节点崩溃，目前已被隔离。',
-  'promotion.load': '它目前处于繁忙状态。',
+  'promotion.load': '它目前处于繁忙状态，或发送过大请求。',
   'raft.group': 'Raft 组 {id}',
   'raft.lag': '落后条目',
   'raft.replicasHint': '三副本可容忍一个故障，五副本可容忍两个。',

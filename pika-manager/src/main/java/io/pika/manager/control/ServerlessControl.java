@@ -68,6 +68,7 @@ public final class ServerlessControl {
   private final Map<ComputePolicy.Promotion, Long> promotions = new ConcurrentHashMap<>();
   private final ComputeReports computeReports;
   private final LayoutControl layouts;
+  private final SizePromotions sizePromotions;
   private final ViewUses views = new ViewUses();
   /** By table: when it entered its phase or first failed to wake. A new term starts the times again. */
   private final Map<Integer, Long> phaseSinceMs = new HashMap<>();
@@ -109,6 +110,7 @@ public final class ServerlessControl {
     this.layouts = new LayoutControl(state, this::status);
     this.idleTenants = new IdleTenants(state, this::status);
     this.sizer = new PoolSizer(state, options, detector::nowMs);
+    this.sizePromotions = new SizePromotions(state, reports, this);
   }
 
   public Pool pool() {
@@ -150,6 +152,22 @@ public final class ServerlessControl {
   public boolean expectsRefill() {
     return sizer.expectsRefill() || !compute.unassigned().isEmpty()
         || (sizer.canReplaceNodes() && idleTenants.anyMaySuspend());
+  }
+
+  public SizePromotions sizePromotions() {
+    return sizePromotions;
+  }
+
+  /** Why a promoted tenant would get no node soon, with the remedy. A promotion never takes the last node of max-compute-nodes. */
+  Optional<String> promotionObstacle() {
+    if (!(options.provisioner() instanceof Provisioner.None)
+        && state.assignedNodes().size() + 1 >= options.maxComputeNodes()) {
+      return Optional
+          .of("max-compute-nodes leaves no room for a dedicated node; send less at once, or raise it");
+    }
+    return compute.idle().isEmpty() && !sizer.expectsRefill()
+        ? Optional.of("no dedicated node is available; send less at once, or add compute nodes to the pool")
+        : Optional.empty();
   }
 
   boolean mayStartNodes() {
@@ -323,7 +341,7 @@ public final class ServerlessControl {
       promotions.merge(after.promotion(), 1L, Long::sum);
       LOG.info("{} {}", subject, switch (after.promotion()) {
         case NONE -> "is no longer promoted";
-        case LOAD -> "is busy, and is promoted to dedicated compute";
+        case LOAD -> "is busy or has sent a large request, and is promoted to dedicated compute";
         case CRASH -> "may have crashed a shared node, and is isolated on dedicated compute";
       });
     }

@@ -357,6 +357,14 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
     answer(out, () -> {
       Term term = term();
       check(term, request.getClusterId(), request.getNodeId(), "");
+      if (request.getRequestBytes() > 0) {
+        var verdict = term.serverless().sizePromotions().decide(request.getTable(),
+            request.getRequestBytes());
+        if (verdict.promotion().isPresent()) {
+          await(term, verdict.promotion().get());
+        }
+        return verdict.reply();
+      }
       if (!(await(term,
           term.serverless().wakeRequest(request.getTable())) instanceof Decision.Rejected rejected)) {
         return WakeTableReply.getDefaultInstance();

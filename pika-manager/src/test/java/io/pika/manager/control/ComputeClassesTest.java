@@ -33,6 +33,7 @@ final class ComputeClassesTest {
   private static final int PROMOTE_SECONDS = 5;
   private static final int DEMOTE_SECONDS = 20;
   private static final double NODE_UNITS = 8;
+  private static final int MAX_REQUEST_BYTES = 21 << 20;
 
   private final ServerlessSim sim = new ServerlessSim();
   private final ScalingRounds rounds;
@@ -90,7 +91,8 @@ final class ComputeClassesTest {
   private void run(int duration) throws Exception {
     for (long end = seconds + duration; seconds < end; seconds++) {
       for (NodeRecord node : sim.state().assignedNodes()) {
-        CapacityReport.Builder report = CapacityReport.newBuilder().setNodeUnits(NODE_UNITS);
+        CapacityReport.Builder report = CapacityReport.newBuilder().setNodeUnits(NODE_UNITS)
+            .setMaxRequestBytes(MAX_REQUEST_BYTES);
         for (TableRecord table : sim.state().tablesOfCompute(node.id())) {
           double units = table.computeNode() == node.id() ? unitsByTable.getOrDefault(table.id(), 0.0) : 0;
           report
@@ -278,6 +280,47 @@ final class ComputeClassesTest {
     sim.kill(sim.state().assignedNodes().getFirst().id());
     sim.run(2000);
     assertThat(tenantsPerSharedNode()).containsExactlyInAnyOrder(MAX_TENANTS, MAX_TENANTS - 4);
+  }
+
+  private SizePromotions.Verdict verdict(int table, long requestBytes) throws Exception {
+    run(1);
+    return sim.term().serverless().sizePromotions().decide(table, requestBytes);
+  }
+
+  @Test
+  void aRequestAboveTheLimitOfASharedNodePromotesItsTenant() throws Exception {
+    int table = awake("acme");
+    sim.fillPool(1);
+    assertThat(verdict(table, MAX_REQUEST_BYTES).promotion()).isEmpty();
+    SizePromotions.Verdict verdict = verdict(table, MAX_REQUEST_BYTES + 1);
+    assertThat(verdict.reply().getRetry()).isTrue();
+    sim.accepted(verdict.promotion().orElseThrow());
+    run(2);
+    assertThat(isShared(table)).isFalse();
+  }
+
+  @Test
+  void aLargeRequestThatCannotPromoteIsToldTheRemedy() throws Exception {
+    int table = awake("acme");
+    sim.maxComputeNodes = 2;
+    sim.restartManager();
+    assertRefusedWith(table, "max-compute-nodes leaves no room");
+    sim.maxComputeNodes = 3;
+    sim.hasProvisioner = false;
+    sim.restartManager();
+    run(31);
+    assertRefusedWith(table, "add compute nodes");
+    sim.accepted(setClass(table, ComputeClass.SHARED));
+    assertRefusedWith(table, "set the class to auto or dedicated");
+    sim.sharing = options(SharingOptions.Deployment.STANDALONE);
+    sim.restartManager();
+    assertRefusedWith(table, "raise the server's memory");
+  }
+
+  private void assertRefusedWith(int table, String remedy) throws Exception {
+    SizePromotions.Verdict verdict = verdict(table, 30 << 20);
+    assertThat(verdict.reply().getRefusal()).contains("larger than the 21 MB", remedy);
+    assertThat(verdict.promotion()).isEmpty();
   }
 
   @Test

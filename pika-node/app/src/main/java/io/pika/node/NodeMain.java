@@ -238,7 +238,7 @@ public final class NodeMain implements AutoCloseable {
     NodeServer server = new NodeServer(
         new ServerParts(self, settings, topology, served, engine,
             node.transport, peers, timer, clock, System::nanoTime, random, control.attachments(),
-            control.activation()::wake, settings.get(NodeSettings.WAKE_TIMEOUT),
+            control.activation(), settings.get(NodeSettings.WAKE_TIMEOUT),
             control.activation(), control.barrier()));
     PeerService peerService = server.peerService(control.backing());
     PeerServer peerServer = closing(

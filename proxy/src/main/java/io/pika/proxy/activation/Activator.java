@@ -114,6 +114,10 @@ public final class Activator {
     return timeout.toMillis();
   }
 
+  public Waker waker() {
+    return waker;
+  }
+
   public ActivationStats stats() {
     return stats;
   }

@@ -11,4 +11,12 @@ public interface Waker {
 
   /** Idempotent; must not block. The future fails if no manager answers within the call's deadline. */
   CompletableFuture<WakeTableReply> wake(int table);
+
+  /**
+   * Asks whether the table's shared node accepts a request of this size, and for a dedicated node if not. Like {@link #wake} otherwise.
+   * After an empty reply, the request is sent as it is.
+   */
+  default CompletableFuture<WakeTableReply> makeRoom(int table, long requestBytes) {
+    return CompletableFuture.completedFuture(WakeTableReply.getDefaultInstance());
+  }
 }

@@ -96,16 +96,18 @@ public final class Router {
     this.topology = topology;
     this.activator = activator;
     RequestIds ids = new RequestIds(topology, random, stats);
+    LargeRequests large = new LargeRequests(self, topology, activator, timer);
     slots = new SlotRouter(self, topology, local, blocking, upstream, timer, options, stats,
         this::routeSeparated,
-        activator, ids);
+        activator, ids, large);
     split = new Split(slots, options.maxValuesBytes());
     FrameReplays replays = new FrameReplays(upstream, ids, slots, options, activator, timer);
     streaks = () -> new StreakRouter(self, upstream, options, stats, replays::send);
     Retries retries = new Retries(topology, timer);
     ranges = new RangeRouter(self, topology, local, upstream, timer, retries, options, stats, activator, ids);
     broadcast = new Broadcast(ranges, random, options);
-    caller = new SlotCaller(self, topology, local, upstream, timer, retries, options, stats, activator, ids);
+    caller = new SlotCaller(self, topology, local, upstream, timer, retries, options, stats, activator, ids,
+        large);
     crossSlot = new CrossSlotCommands(caller, crossing, random, options);
   }
 

@@ -42,9 +42,12 @@ final class SlotCaller {
   private final RouterStats stats;
   private final Activator activator;
   private final RequestIds ids;
+  private final LargeRequests large;
 
   SlotCaller(int self, Topology topology, LocalExecutor local, Upstream upstream, PeerTimer timer,
-      Retries retries, RouterOptions options, RouterStats stats, Activator activator, RequestIds ids) {
+      Retries retries, RouterOptions options, RouterStats stats, Activator activator, RequestIds ids,
+      LargeRequests large) {
+    this.large = large;
     this.ids = ids;
     this.self = self;
     this.topology = topology;
@@ -144,11 +147,19 @@ final class SlotCaller {
           }
           continue;
         }
+        int slot = known.slotOf(key);
+        SlotRange range = known.range(slot);
+        if (large.mustWait(known, slot, request.rawLength())) {
+          Reply.Err refusal = large.refusal(known, slot, request.rawLength(), deadlineMs);
+          if (refusal != null) {
+            return refusal;
+          }
+          pause(range, LargeRequests.POLL_MS);
+          continue;
+        }
         long replyByMs = timer.nowMs()
             + Math.max(minAttemptMs, options.attemptMs(known, deadlineMs - timer.nowMs()));
         Attempt attempt = new Attempt(reads, id);
-        int slot = known.slotOf(key);
-        SlotRange range = known.range(slot);
         send(known, slot, range, request, protocol, replyByMs, attempt);
         Reply reply = attempt.await(replyByMs + SLACK_MS - timer.nowMs());
         if (reply != null) {

@@ -39,6 +39,7 @@ final class SlotRouter {
   private final RouterStats stats;
   private final Activator activator;
   private final RequestIds ids;
+  private final LargeRequests large;
   private final SeveralSlots severalSlots;
   private final Lanes lanes = new Lanes();
   private final AtomicLong waitingBytes = new AtomicLong();
@@ -75,7 +76,8 @@ final class SlotRouter {
   SlotRouter(int self, Topology topology, LocalExecutor local, Executor blocking, Upstream upstream,
       PeerTimer timer,
       RouterOptions options, RouterStats stats, SeveralSlots severalSlots, Activator activator,
-      RequestIds ids) {
+      RequestIds ids, LargeRequests large) {
+    this.large = large;
     this.ids = ids;
     this.self = self;
     this.topology = topology;
@@ -135,7 +137,8 @@ final class SlotRouter {
     synchronized (stripe) {
       Lane lane = stripe.open(table.id(), slot, options.firstBackOff().toMillis());
       routed.sequence = before == null ? lane.nextSequence++ : sequence(before, slot);
-      if (range.leader() != self && lane.admits(range) && !Activator.isInactive(table)) {
+      if (range.leader() != self && lane.admits(range) && !Activator.isInactive(table)
+          && !large.mustWait(table, slot, routed.bytes)) {
         send(lane, routed, range, nowMs);
       } else {
         park(lane, routed, after);
@@ -314,6 +317,9 @@ final class SlotRouter {
       if (range.leader() == self) {
         lane.executing = true;
         after.add(() -> beginHere(stripe, lane));
+      } else if (large.mustWait(table, lane.slot, lane.waiting.element().bytes)) {
+        wakeAt(stripe, lane, timer.nowMs() + LargeRequests.POLL_MS);
+        break;
       } else {
         send(lane, unpark(lane), range, timer.nowMs());
       }
@@ -435,6 +441,9 @@ final class SlotRouter {
   private boolean dropDead(Lane lane, @Nullable Table table, List<Runnable> after) {
     for (Routed head = lane.waiting.peek(); head != null; head = lane.waiting.peek()) {
       Reply.Err error = RouteErrors.ofTable(table, head.database, head.id);
+      if (error == null && table != null) {
+        error = large.refusal(table, lane.slot, head.bytes, head.deadlineMs);
+      }
       if (error == null && timer.hasExpired(head.deadlineMs)) {
         stats.notServed().increment();
         error = RouteErrors.notServed(table, activator);

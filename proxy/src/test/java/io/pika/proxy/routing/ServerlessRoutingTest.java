@@ -9,6 +9,9 @@ import io.netty.buffer.Unpooled;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Acks;
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.NodeInfo;
+import io.pika.core.model.NodeProfile;
+import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
@@ -19,6 +22,7 @@ import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
 import io.pika.proxy.activation.Activator;
 import io.pika.proxy.activation.IdleWaits;
+import io.pika.proxy.activation.Waker;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerStatus;
@@ -57,7 +61,7 @@ class ServerlessRoutingTest implements Upstream {
   private final List<Sent> sent = new ArrayList<>();
   private final Set<Integer> preconnected = new HashSet<>();
   private final List<Reply> replies = new ArrayList<>();
-  private final Activator activator = new Activator(topology, this::wake, this, timer,
+  private final Activator activator = new Activator(topology, new Manager(), this, timer,
       Duration.ofSeconds(30));
   private final FakeTable local = new FakeTable();
   private final Router router = new Router(1, topology, local, Runnable::run, Runnable::run, this, timer,
@@ -93,10 +97,18 @@ class ServerlessRoutingTest implements Upstream {
     preconnected.add(node);
   }
 
-  private CompletableFuture<WakeTableReply> wake(int table) {
-    assertThat(table).isEqualTo(TABLE);
-    wakeCalls++;
-    return managerReply;
+  private final class Manager implements Waker {
+    @Override
+    public CompletableFuture<WakeTableReply> wake(int table) {
+      assertThat(table).isEqualTo(TABLE);
+      wakeCalls++;
+      return managerReply;
+    }
+
+    @Override
+    public CompletableFuture<WakeTableReply> makeRoom(int table, long requestBytes) {
+      return wake(table);
+    }
   }
 
   @BeforeEach
@@ -174,6 +186,64 @@ class ServerlessRoutingTest implements Upstream {
     assertThat(sent).extracting(Sent::words).containsExactly("SET a 1", "SET a 2", "GET a", "DBSIZE");
     assertThat(sent.getFirst().timeoutMs).isEqualTo(5_000);
     assertThat(activator.stats().wakes().sum()).isOne();
+  }
+
+  /** Activates the table on a shared node that accepts 2 MB, and routes a large write with a small one behind it. */
+  private void sendLargeRequest(int megabytes, WakeTableReply.Builder answer) {
+    managerReply = CompletableFuture.completedFuture(answer.setMaxRequestBytes(2 << 20).build());
+    publish(Phase.WAKING, Phase.ACTIVE);
+    NodeInfo shared = new NodeInfo(compute, "shared", 0, 0, 1, 0, "",
+        new NodeProfile("shared", Set.of(NodeRole.COMPUTE), 0, 0).withShared(true));
+    topology.apply(
+        new TopologyChange(topology.version() + 1, false, List.of(shared), List.of(), List.of(), List.of()));
+    route("SET a " + "x".repeat(megabytes << 20), "SET a 2");
+    pass(100);
+  }
+
+  private List<String> sentStarts() {
+    return sent.stream().map(each -> each.words.substring(0, "SET a x".length())).toList();
+  }
+
+  @Test
+  void aRequestThatIsTooLargeForASharedNodeWaitsForThePromotionAndIsNotOvertaken() {
+    sendLargeRequest(3, WakeTableReply.newBuilder().setRetry(true));
+    pass(10_000);
+    assertThat(sent).isEmpty();
+    publish(Phase.WAKING, Phase.ACTIVE);
+    assertThat(sentStarts()).containsExactly("SET a x", "SET a 2");
+    assertThat(replies).isEmpty();
+  }
+
+  @Test
+  void aRefusedPromotionFailsOnlyTheLargeRequest() {
+    sendLargeRequest(3, WakeTableReply.newBuilder().setRefusal("set the class"));
+    assertThat(replies).containsExactly(Reply.error("ERR set the class"));
+    assertThat(sentStarts()).containsExactly("SET a 2");
+  }
+
+  @Test
+  void soDoesOneThatNeverEnds() {
+    sendLargeRequest(3, WakeTableReply.newBuilder().setRetry(true));
+    pass(25_000);
+    assertThat(replies).extracting(Reply::errorCode).containsExactly("TRYAGAIN");
+    assertThat(sentStarts()).containsExactly("SET a 2");
+  }
+
+  @Test
+  void theLimitOfASharedNodeIsAskedForOnce() {
+    sendLargeRequest(1, WakeTableReply.newBuilder());
+    pass(10_000);
+    route("SET a " + "y".repeat(1 << 20));
+    assertThat(sentStarts()).containsExactly("SET a x", "SET a 2", "SET a y");
+    assertThat(wakeCalls).isOne();
+  }
+
+  @Test
+  void withoutAManagerTheSharedNodeDecidesAboutALargeRequest() {
+    sendLargeRequest(3, WakeTableReply.newBuilder().setRetry(true));
+    managerReply = CompletableFuture.failedFuture(new IOException("unreachable"));
+    pass(2_000);
+    assertThat(sentStarts()).containsExactly("SET a x", "SET a 2");
   }
 
   @Test

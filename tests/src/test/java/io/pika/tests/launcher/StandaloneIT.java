@@ -79,6 +79,17 @@ class StandaloneIT {
   }
 
   @Test
+  void storesALargeValueAndNamesTheRemedyForALargerOne() throws IOException {
+    server.createTenant("values");
+    try (RespConnection client = server.connect("values")) {
+      assertThat(client.call("SET", "k", "x".repeat(2 << 20))).isEqualTo(RespValue.OK);
+      assertThat(client.call("SET", "k", "x".repeat(30 << 20)).text())
+          .startsWith("ERR the request is larger than").contains("raise the server's memory");
+      assertThat(client.call("STRLEN", "k").number()).isEqualTo(2 << 20);
+    }
+  }
+
+  @Test
   void answersAsRedis(@TempDir Path directory) {
     assumeTrue(RedisServer.program().isPresent(), "redis-server is not installed");
     server.createTenant("compared");

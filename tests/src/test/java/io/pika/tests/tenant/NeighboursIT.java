@@ -1,6 +1,7 @@
 package io.pika.tests.tenant;
 
 import static io.pika.tests.tenant.TenantCluster.call;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.settings.NodeMemory;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -141,6 +143,41 @@ class NeighboursIT {
         });
       }
     });
+  }
+
+  @Test
+  void aValueThatIsTooLargeForTheSharedNodePromotesItsTenant() throws Exception {
+    String table = NOISY + "/db0";
+    RespConnection client = CLUSTER.connect(NOISY);
+    String large = MEGABYTE.repeat(30);
+    assertThat(client.call("SET", "large", large).text())
+        .startsWith("ERR the request is larger than the 21 MB")
+        .endsWith("set the class to auto or dedicated");
+
+    cluster.setCompute(table, "auto");
+    cluster.awaitIdleCompute();
+    byte[] huge = new byte[100 << 20];
+    new Random(1).nextBytes(huge);
+    // The gateway remembers the refusal for a moment.
+    TenantCluster.eventually(() -> {
+      client.send("SET".getBytes(UTF_8), "huge".getBytes(UTF_8), huge);
+      client.send("STRLEN", "huge");
+      client.flush();
+      assertThat(List.of(client.read(), client.read())).containsExactly(RespValue.OK,
+          new RespValue.Int(huge.length));
+    });
+    assertThat(cluster.view(table).get("runsOn").asString()).isEqualTo("dedicated");
+
+    cluster.suspend(table);
+    assertThat(client.call("GET", "huge").equals(new RespValue.Bulk(huge))).as("the value reads back")
+        .isTrue();
+    assertThat(cluster.view(table).get("runsOn").asString()).isEqualTo("shared");
+
+    cluster.awaitIdleCompute();
+    call(client, "MULTI", "SET a 1", "SET b 2", "SET c 3");
+    client.call("SET", "large", large);
+    assertThat(call(client, "EXEC").items()).hasSize(4).containsOnly(RespValue.OK);
+    awaitProgress();
   }
 
   @Test

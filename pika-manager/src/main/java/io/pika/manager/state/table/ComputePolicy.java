@@ -11,7 +11,7 @@ public record ComputePolicy(ComputeClass setting, Promotion promotion, long sinc
 
   public enum Promotion {
     NONE,
-    /** It is busy. It stays shared while no dedicated node can be had. */
+    /** It is busy, or has sent a request that is too large for a shared node. It stays shared while no dedicated node can be had. */
     LOAD,
     /** It may have crashed a shared node, and must not run on another. */
     CRASH

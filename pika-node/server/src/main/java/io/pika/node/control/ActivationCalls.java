@@ -11,13 +11,14 @@ import io.pika.core.rpc.SwapDatabasesReply;
 import io.pika.core.rpc.SwapDatabasesRequest;
 import io.pika.core.rpc.WakeTableReply;
 import io.pika.core.rpc.WakeTableRequest;
+import io.pika.proxy.activation.Waker;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /** The manager calls that wake and suspend serverless tables. None blocks; callers keep at most one of a kind in flight per table. */
-public final class ActivationCalls implements ManagerDatabases {
+public final class ActivationCalls implements Waker, ManagerDatabases {
   private interface Call<T> {
     T make(NodeIdentity self) throws ManagerRefusal, ManagerUnreachable;
   }
@@ -32,9 +33,15 @@ public final class ActivationCalls implements ManagerDatabases {
     this.seen = seen;
   }
 
+  @Override
   public CompletableFuture<WakeTableReply> wake(int table) {
+    return makeRoom(table, 0);
+  }
+
+  @Override
+  public CompletableFuture<WakeTableReply> makeRoom(int table, long requestBytes) {
     return start(self -> manager.wake(WakeTableRequest.newBuilder().setClusterId(self.clusterId())
-        .setNodeId(self.nodeId()).setTable(table).build()));
+        .setNodeId(self.nodeId()).setTable(table).setRequestBytes(requestBytes).build()));
   }
 
   @Override

@@ -217,7 +217,8 @@ public final class NodeCapacity implements MeterBinder {
     charge();
     double nodeUnits = options.cores / options.unit.cores();
     CapacityReport.Builder report = CapacityReport.newBuilder().setNodeUnits(nodeUnits)
-        .setHostUnits(options.hostUnits == 0 ? nodeUnits : options.hostUnits);
+        .setHostUnits(options.hostUnits == 0 ? nodeUnits : options.hostUnits)
+        .setMaxRequestBytes(SharedLimits.OF_PROCESS.requestBytes());
     if (shared != null) {
       tables.forEach((id, table) -> {
         LoadSample sample = table.sample(RemoteStats.NONE);

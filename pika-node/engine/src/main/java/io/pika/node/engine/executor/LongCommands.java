@@ -29,7 +29,8 @@ final class LongCommands {
       .error("TRYAGAIN this command has waited too long for a worker, memory or"
           + " uncached data; nothing was changed");
   private static final Reply.Err TIMED_OUT = Reply
-      .error("ERR this command exceeded the time limit for a tenant on a shared node; nothing was changed");
+      .error("ERR this command exceeded the time limit for a tenant on a shared node; do less at once,"
+          + " or use dedicated compute; nothing was changed");
 
   private final SlotExecutor executor;
   private final Store store;

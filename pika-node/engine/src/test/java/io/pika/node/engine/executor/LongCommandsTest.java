@@ -225,7 +225,7 @@ class LongCommandsTest {
     executor.run(List.of(engine.task(HELD, slow, telling("slow"), "SET", "key", "slow"), get(HELD, "read")));
 
     assertThat(told).hasSize(2).endsWith("read " + Reply.NIL);
-    assertThat(told.getFirst()).contains("exceeded the time limit");
+    assertThat(told.getFirst()).contains("exceeded the time limit", "use dedicated compute");
   }
 
   @Test
