@@ -1,5 +1,7 @@
 package io.pika.node.storage.cache;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
@@ -12,6 +14,7 @@ import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.storage.ObjectStoreException;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.format.Block;
+import io.pika.node.storage.format.ObjectName;
 import io.pika.node.storage.format.Spool;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -25,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,13 +38,17 @@ public final class BlockStore {
   private static final Logger LOG = LoggerFactory.getLogger(BlockStore.class);
   private static final int NO_TABLE = -1;
   private static final long DEFAULT_MEMORY_BYTES = 8 << 20;
+  private static final int MAX_REMEMBERED_COPIES = 4096;
+  /** An object has one copy for each cluster in a chain of standbys. */
+  private static final int MAX_COPIES_PER_OBJECT = 16;
 
   private interface Request<T> {
     T send() throws ObjectStoreException;
   }
 
+  /** The copies are keyed by their originals, which were found missing. */
   private record Shared(MemoryCache indexPages, MemoryCache chunks, Executor prefetch,
-      Map<Integer, TableUsage> tables, KeySource keys) {}
+      Map<Integer, TableUsage> tables, KeySource keys, Cache<String, String> copies, BooleanSupplier isReplica) {}
 
   private final ObjectStore objects;
   private final DiskCache cache;
@@ -60,7 +68,8 @@ public final class BlockStore {
    */
   public BlockStore(ObjectStore objects, DiskCache cache, long memoryBytes, Executor prefetch) {
     this(objects, cache, new Shared(new MemoryCache(memoryBytes / 3 * 2), new MemoryCache(memoryBytes / 3),
-        prefetch, new ConcurrentHashMap<>(), KeySource.NONE), new TableUsage(), NO_TABLE);
+        prefetch, new ConcurrentHashMap<>(), KeySource.NONE,
+        Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_REMEMBERED_COPIES).build(), () -> false), new TableUsage(), NO_TABLE);
   }
 
   private BlockStore(ObjectStore objects, DiskCache cache, Shared shared, TableUsage usage, int table) {
@@ -74,7 +83,18 @@ public final class BlockStore {
   /** A view that decrypts. While encryption is on, only the view of a table can write anything but {@link #putUnencrypted}. */
   public BlockStore withKeys(KeySource keys) {
     return new BlockStore(objects, cache,
-        new Shared(indexPages(), chunks(), shared.prefetch(), shared.tables(), keys), usage, table);
+        new Shared(indexPages(), chunks(), shared.prefetch(), shared.tables(), keys, shared.copies(), shared.isReplica()), usage, table);
+  }
+
+  /** A view that knows when this cluster is a standby. */
+  public BlockStore replicaWhile(BooleanSupplier isReplica) {
+    return new BlockStore(objects, cache,
+        new Shared(indexPages(), chunks(), shared.prefetch(), shared.tables(), keys(), shared.copies(), isReplica), usage, table);
+  }
+
+  /** Whether the objects of other clusters are being replicated into this store, late and in any order. */
+  public boolean isReplica() {
+    return shared.isReplica().getAsBoolean();
   }
 
   public KeySource keys() {
@@ -217,11 +237,53 @@ public final class BlockStore {
     newReader().read(type, block, BlockReader.Range.of(block), access, out);
   }
 
+  /** Reads from a standby's copy if the object itself is gone. */
   ByteBuffer download(String object, long offset, int length) throws StorageException {
+    String known = shared.copies().getIfPresent(object);
+    Optional<ByteBuffer> bytes = known == null ? Optional.empty() : find(known, offset, length);
     try {
-      return get(object, offset, length);
+      return bytes.isPresent() ? bytes.get() : get(object, offset, length);
     } catch (ObjectStoreException e) {
+      if (e.kind() != ObjectStoreException.Kind.NOT_FOUND) {
+        throw StorageException.of(e);
+      }
+      return downloadCopy(object, offset, length).orElseThrow(() -> StorageException.of(e));
+    }
+  }
+
+  private Optional<ByteBuffer> downloadCopy(String object, long offset, int length) throws StorageException {
+    String stem = CopyName.stem(object);
+    for (String key : listKeys(ObjectName.prefixOf(object) + CopyName.DIRECTORY, stem, MAX_COPIES_PER_OBJECT)) {
+      Optional<ByteBuffer> bytes = key.startsWith(stem + ".") ? find(key, offset, length) : Optional.empty();
+      if (bytes.isPresent()) {
+        shared.copies().put(object, key);
+        return bytes;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<ByteBuffer> find(String object, long offset, int length) throws StorageException {
+    try {
+      return Optional.of(get(object, offset, length));
+    } catch (ObjectStoreException e) {
+      if (e.kind() == ObjectStoreException.Kind.NOT_FOUND) {
+        return Optional.empty();
+      }
       throw StorageException.of(e);
+    }
+  }
+
+  /** Copies a pack or delta unchanged, bypassing the cache. Fails if it has fewer bytes than that. */
+  public void copy(CopyName name, long minBytes) throws StorageException {
+    try (Spool content = newSpool()) {
+      for (long at = 0; content.size() == at; at += BlockReader.MAX_GET_BYTES) {
+        content.write(download(name.original(), at, BlockReader.MAX_GET_BYTES));
+      }
+      if (content.size() < minBytes) {
+        throw Block.damaged(name.original(), "it is shorter than its manifest says");
+      }
+      put(name.key(), content.content());
     }
   }
 

@@ -5,6 +5,7 @@ import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.format.ObjectName;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Starts a prefix with a first manifest. Every call may be repeated: the manifest that is written first wins. Thread-safe. */
 public final class Branches {
@@ -27,6 +28,28 @@ public final class Branches {
     if (!objects.isEmpty()) {
       new References(blocks).acquire(targetPrefix, objects);
       new Manifests(blocks, sourcePrefix).checkRetained(content);
+    }
+    return start(targetPrefix, content.toBuilder().setOriginPrefix(sourcePrefix).build());
+  }
+
+  /**
+   * Like {@link #share}, for a source whose cluster cannot see this store's references. The target starts only when its objects are copied,
+   * which may take several calls.
+   */
+  public Manifest copy(String sourcePrefix, Manifest content, String targetPrefix) throws StorageException {
+    References references = new References(blocks);
+    Set<String> objects = ManifestContents.objects(blocks, content);
+    Set<String> unreferenced = new TreeSet<>(objects);
+    unreferenced.removeAll(references.heldBy(targetPrefix));
+    references.acquire(targetPrefix, unreferenced);
+    try {
+      new ObjectCopies(blocks, targetPrefix).complete(content);
+    } catch (StorageException e) {
+      // A retry takes a newer manifest, and keeps the copies that were made.
+      if (e.kind() == StorageException.Kind.BROKEN && !ManifestContents.missing(blocks, objects).isEmpty()) {
+        throw StorageException.unavailable("objects under " + sourcePrefix + " were deleted during the copy");
+      }
+      throw e;
     }
     return start(targetPrefix, content.toBuilder().setOriginPrefix(sourcePrefix).build());
   }

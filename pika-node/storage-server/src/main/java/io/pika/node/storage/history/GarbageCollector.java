@@ -110,6 +110,10 @@ public final class GarbageCollector {
         garbage.add(name.key());
       }
     }
+    return deleteInBatch(garbage);
+  }
+
+  private boolean deleteInBatch(List<String> garbage) throws StorageException {
     int count = Math.min(garbage.size(), deletesLeft);
     deletesLeft -= count;
     blocks.deleteAll(garbage.subList(0, count));
@@ -121,12 +125,22 @@ public final class GarbageCollector {
       if (!ownersInUse.contains(link.ownerPrefix())) {
         // Not counted, because each call repeats it for every ancestor until the link is gone.
         blocks.delete(link.reference());
-        if (!sweepOwner(link.ownerPrefix()) || !delete(link.key())) {
+        if (!sweepReleased(holder, link.ownerPrefix()) || !delete(link.key())) {
           return false;
         }
       }
     }
     return true;
+  }
+
+  /** A standby leaves its primary's objects to the replication, because a reference that protects them may not have arrived yet. */
+  private boolean sweepReleased(String holder, String owner) throws StorageException {
+    ObjectCopies copies = new ObjectCopies(blocks, holder);
+    if (!copies.isForeign(owner)) {
+      return sweepOwner(owner);
+    }
+    List<String> unused = copies.unused(owner).orElse(null);
+    return unused != null && deleteInBatch(unused) && (blocks.isReplica() || sweepOwner(owner));
   }
 
   /** The owner may be suspended or dropped, so whoever releases its objects also deletes them. */

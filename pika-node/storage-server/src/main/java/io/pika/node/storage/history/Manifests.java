@@ -99,6 +99,13 @@ public final class Manifests {
         .flatMap(key -> ArchivedManifest.parse(key).stream()).toList();
   }
 
+  /** The archived manifests that the head's last fold and the merges after it have replaced, oldest first. At most one page. */
+  List<ArchivedManifest> archivedSinceFold(Manifest head) throws StorageException {
+    String after = new ArchivedManifest(head.getImage().getWalEnd(), 0, 0).key(prefix);
+    return blocks.listKeys(prefix + ArchivedManifest.DIRECTORY, after, Listing.PAGE_KEYS).stream()
+        .flatMap(key -> ArchivedManifest.parse(key).stream()).toList();
+  }
+
   /** The head if its image ends at or before the offset, otherwise the manifest with the offset in its deltas. */
   public Manifest atOffset(Manifest head, long offset) throws StorageException {
     return findAtOffset(head, offset)

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -50,6 +51,15 @@ final class References {
     }
   }
 
+  /** The objects to which a holder has references. */
+  Set<String> heldBy(String holder) throws StorageException {
+    Set<String> objects = new HashSet<>();
+    for (Link link : links(holder)) {
+      find(link.reference()).ifPresent(reference -> objects.addAll(reference.getObjectsList()));
+    }
+    return objects;
+  }
+
   /** Does nothing if the key exists. */
   void put(String key, String holder, List<String> objects) throws StorageException {
     blocks.putUnencrypted(Block.REFERENCE, key,
@@ -73,10 +83,15 @@ final class References {
    * and released them.
    */
   Optional<Set<String>> sharedObjects(String owner) throws StorageException {
+    return sharedObjects(owner, _ -> true);
+  }
+
+  /** The same for some holders, by prefix. */
+  Optional<Set<String>> sharedObjects(String owner, Predicate<String> holders) throws StorageException {
     List<String> keys = new Listing(blocks, owner + REFERENCES).toList();
     Set<String> objects = new HashSet<>();
     for (String key : keys) {
-      find(key).ifPresent(reference -> objects.addAll(reference.getObjectsList()));
+      find(key).filter(reference -> holders.test(reference.getHolderPrefix())).ifPresent(reference -> objects.addAll(reference.getObjectsList()));
     }
     return keys.equals(new Listing(blocks, owner + REFERENCES).toList())
         ? Optional.of(objects)

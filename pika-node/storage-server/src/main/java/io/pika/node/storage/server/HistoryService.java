@@ -79,6 +79,10 @@ public final class HistoryService extends TableHistoryGrpc.TableHistoryImplBase 
       Table target = table(request.getTargetTable());
       require(prefix(target).equals(request.getTargetPrefix()),
           "the target prefix is not that of the target table");
+      if (request.hasSourcePrefix() && target.state() == TableState.READY) {
+        // Repeating a finished recovery checks its result.
+        return created(request.hasFollowMinWalEnd() ? seeder(target).verifyCopies() : seeder(target).verify());
+      }
       try {
         BranchReply outcome = branchInto(target, request);
         if (outcome.hasCreated() && request.hasTargetDescriptor()) {
@@ -110,10 +114,9 @@ public final class HistoryService extends TableHistoryGrpc.TableHistoryImplBase 
       Manifest head = catalog.head(request.getSourcePrefix())
           .orElseThrow(() -> invalid("there is no table under " + request.getSourcePrefix()));
       if (request.hasFollowMinWalEnd()) {
-        head = seeder(target).arrived(head);
-        require(head.getWalEnd() >= request.getFollowMinWalEnd(),
-            "the newest objects under " + request.getSourcePrefix() + " have not arrived yet");
+        return follow(target, request, seeder(target).arrived(request.getSourcePrefix(), head));
       }
+      ManifestContents.checkExist(context.blocks(), ManifestContents.objects(context.blocks(), head));
       return seed(target, request, request.getSourcePrefix(), head,
           Window.newBuilder().setFromMs(head.getHistoryFromMs())
               .setToMs(Math.max(head.getTimeMs(), head.getOriginTimeMs())).build());
@@ -127,11 +130,23 @@ public final class HistoryService extends TableHistoryGrpc.TableHistoryImplBase 
     }
   }
 
+  private BranchReply follow(Table target, BranchRequest request, Manifest arrived)
+      throws StorageException, StatusException {
+    require(arrived.getWalEnd() >= request.getFollowMinWalEnd(),
+        "the newest objects under " + request.getSourcePrefix() + " have not arrived yet");
+    requireSameSlots(arrived, target);
+    return created(seeder(target).follow(request.getSourcePrefix(), arrived));
+  }
+
+  private static void requireSameSlots(Manifest head, Table target) throws StatusException {
+    require(head.getNumber() == 0 || head.getSlotCount() == target.slots(),
+        "the source has " + head.getSlotCount() + " slots, but the target has " + target.slots());
+  }
+
   private BranchReply seed(Table target, BranchRequest request, String sourcePrefix, Manifest head,
       Window window)
       throws StorageException, StatusException {
-    require(head.getNumber() == 0 || head.getSlotCount() == target.slots(),
-        "the source has " + head.getSlotCount() + " slots, but the target has " + target.slots());
+    requireSameSlots(head, target);
     long atMs = request.getAtMs();
     if (atMs != 0 && (atMs < window.getFromMs() || atMs > window.getToMs())) {
       return BranchReply.newBuilder().setOutsideWindow(window).build();

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.pika.core.disk.FreeSpace;
+import io.pika.core.model.RegionRole;
 import io.pika.core.model.Table;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.StorageStatus;
@@ -109,7 +110,8 @@ public final class StorageServer implements Role {
         () -> FreeSpace.of(options.directory()));
     var context = new StoredTable.Context(options.clusterId(),
         new BlockStore(objects, cache, Math.min(options.cacheBytes(), Runtime.getRuntime().maxMemory() / 6),
-            prefetch).withKeys(options.keys()),
+            prefetch).withKeys(options.keys())
+            .replicaWhile(() -> options.topology().config().role().kind() == RegionRole.Kind.STANDBY),
         new ManifestCache(), admission);
     tables = new TableScheduler(options, context, probe, meter);
     history = new HistoryService(options, context, tables);

@@ -8,6 +8,7 @@ import io.pika.node.storage.history.Branches;
 import io.pika.node.storage.history.Deltas;
 import io.pika.node.storage.history.ManifestContents;
 import io.pika.node.storage.history.Manifests;
+import io.pika.node.storage.history.ObjectCopies;
 import java.util.Optional;
 
 /** Gives a new table its first contents: a manifest, and a WAL that continues it. Every call may be repeated. */
@@ -22,6 +23,10 @@ public final class TableSeeder {
    * @param timeMs the point in time that the branch stands for
    */
   public record Origin(String prefix, Manifest head, long cutMs, long timeMs) {}
+
+  private interface Check {
+    void run(Manifest head) throws StorageException;
+  }
 
   private final StoredTable target;
 
@@ -43,19 +48,52 @@ public final class TableSeeder {
       Manifest content = target.withIdentity(cut(covering, origin.cutMs())).setOriginTimeMs(origin.timeMs())
           .build();
       ManifestContents.checkAll(target.blocks, content);
-      for (String keyring : content.getKeyringsList()) {
-        target.blocks.keys().adopt(target.table.id(), keyring);
-      }
+      adoptKeys(content);
       return seedWal(new Branches(target.blocks).share(origin.prefix(), content, target.storage.prefix()));
     } catch (StorageException e) {
       throw source.diagnose(e, covering.getNumber());
     }
   }
 
+  /** For a standby: takes the whole of a manifest that has {@link #arrived}, and copies its objects. */
+  public Manifest follow(String sourcePrefix, Manifest arrived) throws StorageException {
+    Manifest content = target.withIdentity(arrived)
+        .setOriginTimeMs(Math.max(arrived.getTimeMs(), arrived.getOriginTimeMs())).build();
+    adoptKeys(content);
+    return seedWal(new Branches(target.blocks).copy(sourcePrefix, content, target.storage.prefix()));
+  }
+
+  private void adoptKeys(Manifest content) throws StorageException {
+    for (String keyring : content.getKeyringsList()) {
+      target.blocks.keys().adopt(target.table.id(), keyring);
+    }
+  }
+
+  /** Checks that all objects of a seeded table exist, and returns its head. */
+  public Manifest verify() throws StorageException {
+    return checkHead(head -> ManifestContents.checkExist(target.blocks, ManifestContents.objects(target.blocks, head)));
+  }
+
+  /** Like {@link #verify}, for a standby's table. Also makes the copies that it lacks, as far as their originals still exist. */
+  public Manifest verifyCopies() throws StorageException {
+    return checkHead(new ObjectCopies(target.blocks, target.storage.prefix())::complete);
+  }
+
+  private Manifest checkHead(Check check) throws StorageException {
+    Manifest head = target.history.newest().orElseThrow(() -> StorageException
+        .broken("object store " + target.blocks.location() + " has no manifest under " + target.storage.prefix()));
+    try {
+      check.run(head);
+      return head;
+    } catch (StorageException e) {
+      throw target.diagnose(e, head.getNumber());
+    }
+  }
+
   /** See {@link ManifestContents#arrived}. The result has the slot checkpoints of what has arrived. */
-  public Manifest arrived(Manifest head) throws StorageException {
-    Manifest arrived = ManifestContents.arrived(target.blocks, head);
-    if (arrived.getWalEnd() == head.getWalEnd()) {
+  public Manifest arrived(String sourcePrefix, Manifest head) throws StorageException {
+    Manifest arrived = ManifestContents.arrived(target.blocks, sourcePrefix, head);
+    if (arrived.equals(head)) {
       return head;
     }
     RecordChain chain = new RecordChain(arrived.getImage().getSlotsList());
