@@ -8,6 +8,7 @@ import io.pika.core.rpc.HistoryProto.DeletePrefixRequest;
 import io.pika.core.rpc.HistoryProto.ListTablesReply;
 import io.pika.core.rpc.HistoryProto.ListTablesRequest;
 import io.pika.core.rpc.HistoryProto.PutDescriptorRequest;
+import io.pika.core.rpc.HistoryProto.StoredState;
 import io.pika.core.rpc.HistoryProto.Uploaded;
 import io.pika.core.rpc.HistoryProto.UploadedRequest;
 import io.pika.core.rpc.HistoryProto.Window;
@@ -21,6 +22,7 @@ import io.pika.manager.jobs.task.NodeChannels;
 import io.pika.manager.state.cluster.ClusterRecord;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -46,6 +48,22 @@ public final class StorageCalls {
   /** Calls the storage server of the given table, which must be the source if that is a table. */
   public BranchReply branch(TableRecord table, BranchRequest request) {
     return stub(owner(table), WORK_TIMEOUT).branch(request);
+  }
+
+  /** Checks that all objects of a table that was recovered from the bucket exist. Fails with DATA_LOSS if one does not. */
+  public StoredState verifyRecovered(TableRecord table) {
+    return branch(table, repeatedRecovery(table).build()).getCreated();
+  }
+
+  /** The same for a standby's table, whose missing copies of the primary's objects are also made. */
+  public StoredState verifyCopies(TableRecord table) {
+    return branch(table, repeatedRecovery(table).setFollowMinWalEnd(0).build()).getCreated();
+  }
+
+  /** For a target that is ready, the storage server only checks the result. */
+  private static BranchRequest.Builder repeatedRecovery(TableRecord table) {
+    return BranchRequest.newBuilder().setSourcePrefix(Objects.requireNonNull(table.details().lineage()).location())
+        .setTargetTable(table.id()).setTargetPrefix(table.asServerless().storage().prefix());
   }
 
   void putDescriptor(TopologyFeed.TableSnapshot snapshot) {

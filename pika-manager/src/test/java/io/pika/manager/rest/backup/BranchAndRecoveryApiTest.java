@@ -179,6 +179,42 @@ final class BranchAndRecoveryApiTest {
     assertThat(storage.bucket).isEmpty();
   }
 
+  @Test
+  void aRecoveredTableIsRecoveredOnceMoreUnderANewName() throws Exception {
+    storage.store("old/1/", described("cart"));
+    recover("{}");
+
+    for (int round = 0; round < 2; round++) {
+      JsonNode again = ok("POST", "/recovery?wait=15", "{'tables':['cart'],'as':'again'}");
+      assertThat(again.at("/tables/0/table").asString()).isEqualTo("again");
+      assertThat(term.state().tablesByName()).containsOnlyKeys("shop", "cart", "again");
+    }
+    refused("table_exists", "POST", "/recovery", "{'tables':['cart'],'as':'shop'}");
+  }
+
+  @Test
+  void aTableThatCannotBeReadDoesNotCountAsRecovered() throws Exception {
+    storage.store("old/1/", described("cart"));
+    recover("{}");
+    storage.writes = Status.DATA_LOSS.withDescription("a.pack is missing");
+
+    assertThat(recover("{}")).containsExactly("damaged");
+    assertThat(recover("{'tables':['cart'],'as':'again'}")).containsExactly("failed");
+    assertThat(refused("not_recovered", "DELETE", "/recovery?prefix=old/1/", "")).contains("a.pack is missing");
+  }
+
+  @Test
+  void aPrefixWithNewerWritesThanItsRecoveredTableIsDeletedOnlyByForce() throws Exception {
+    storage.store("old/1/", described("cart"));
+    recover("{}");
+    storage.bucket.computeIfPresent("old/1/", (_, table) -> table.toBuilder()
+        .setState(table.getState().toBuilder().setTimeMs(table.getState().getTimeMs() + 1)).build());
+
+    assertThat(refused("not_recovered", "DELETE", "/recovery?prefix=old/1/", "")).contains("newer writes");
+    ok("DELETE", "/recovery?prefix=old/1/&force=true&wait=15", "");
+    assertThat(storage.bucket).isEmpty();
+  }
+
   private long stalledBranch() throws Exception {
     storage.writes = Status.UNAVAILABLE.withDescription("the store is down");
     long id = ok("POST", "/tables/shop/branches", "{'name':'copy'}").get("id").asLong();
