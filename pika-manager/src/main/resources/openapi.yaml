@@ -136,9 +136,9 @@ paths:
   /api/v1/standby:
     get:
       summary: Get this cluster's role in a pair of regions, and the standby's lag
-      description: "`role` is none, primary, fenced, standby or promoted. Every write that was acknowledged before `completeUntil` is there."
+      description: "`role` is none, primary, fenced, standby or promoted. Every write that was acknowledged before `completeUntil` is there. It is absent while a table is unreadable."
       x-role: viewer
-      responses: {"200": {description: "{role, clusterId, source, readOnly, checkpointAt, completeUntil, lagMs, lossless, tables, tablesBehind, behind: [{table, completeUntil, reason}], error}"}, default: {$ref: "#/components/responses/Error"}}
+      responses: {"200": {description: "{role, clusterId, source, readOnly, checkpointAt, completeUntil, lagMs, lossless, tables, tablesBehind, behind: [{table, completeUntil, reason}], tablesUnreadable, unreadable: [{table, reason}], error}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/standby/enable:
     post:
       summary: Write checkpoints for a standby region, and end a fence
@@ -147,6 +147,7 @@ paths:
   /api/v1/standby/fence:
     post:
       summary: Refuse writes to serverless tables, and upload everything
+      description: Waits up to 10 s. `lossless` says whether all writers have ended and their writes are uploaded.
       x-role: admin
       responses: {"200": {description: As for GET /api/v1/standby}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/standby/disable:
@@ -163,6 +164,7 @@ paths:
   /api/v1/standby/promote:
     post:
       summary: Stop following the primary, and accept writes
+      description: First copies what has arrived, and checks every table. Answers with the status at that moment.
       x-role: admin
       requestBody: {content: {application/json: {schema: {type: object, properties: {acceptLoss: {type: boolean, default: false}}}}}}
       responses: {"200": {description: As for GET /api/v1/standby}, default: {$ref: "#/components/responses/Error"}}
@@ -646,7 +648,7 @@ paths:
       x-role: admin
       parameters:
         - {name: prefix, in: query, required: true, schema: {type: string}}
-        - {name: force, in: query, description: Needed unless the table's status is recovered, schema: {type: boolean, default: false}}
+        - {name: force, in: query, description: Needed unless a readable table was recovered from it with all its writes, schema: {type: boolean, default: false}}
         - {$ref: "#/components/parameters/wait"}
         - {$ref: "#/components/parameters/key"}
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
@@ -1368,7 +1370,7 @@ components:
         libraries: {type: integer}
         password: {type: boolean}
         reaches: {type: string, format: date-time, description: The newest uploaded write; absent if there is none}
-        status: {type: string, enum: [recoverable, recovered, superseded, name-taken, damaged]}
+        status: {type: string, enum: [recoverable, recovered, superseded, name-taken, damaged, failed]}
         error: {type: string, description: Why it is skipped; may be empty}
         table: {type: string, description: Its name in this cluster}
         job: {$ref: "#/components/schemas/Job"}

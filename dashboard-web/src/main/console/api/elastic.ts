@@ -78,6 +78,8 @@ export interface Standby {
   tables: number;
   tablesBehind: number;
   behind: { table: string; reason: string }[];
+  tablesUnreadable: number;
+  unreadable: { table: string; reason: string }[];
   error: string;
 }
 

@@ -7,6 +7,7 @@ import { useAsked } from '../live/asked';
 import { say, t } from '../words/words';
 import { Confirm } from './dialog';
 import { FormDialog } from './form-dialog';
+import { note } from './orders';
 import { Answer, Badge, Button, Card, For, Text } from './parts';
 import { Rows } from './rows';
 import { ErrorNotice } from './serverless';
@@ -28,12 +29,8 @@ export function StandbyCard(): JSX.Element {
         <>
           {status.role === 'none' ? <p class="prose">{t('standby.about')}</p> : <Facts status={status} />}
           <ErrorNotice subject={t('standby.title')} error={status.error} />
-          {status.behind.length > 0 && (
-            <Rows label={t('standby.behind')} items={status.behind} keyOf={({ table }) => table} atOnce={8} columns={[
-              { title: t('table'), cell: ({ table }) => table },
-              { title: t('state'), width: 'minmax(0, 2fr)', cell: ({ reason }) => reason },
-            ]} />
-          )}
+          <Tables label={t('standby.unreadable')} items={status.unreadable} />
+          <Tables label={t('standby.behind')} items={status.behind} />
           <For role="admin">
             <footer>{ACTIONS[status.role].map((each) => <Button key={each} onClick={() => { setAction(each); }}>{t(`standby.${each}`)}</Button>)}</footer>
           </For>
@@ -41,6 +38,15 @@ export function StandbyCard(): JSX.Element {
         </>
       )}</Answer>
     </Card>
+  );
+}
+
+function Tables({ label, items }: { label: string; items: Standby['behind'] }): JSX.Element | null {
+  return items.length === 0 ? null : (
+    <Rows label={label} items={items} keyOf={({ table }) => table} atOnce={8} columns={[
+      { title: label, cell: ({ table }) => table },
+      { title: t('state'), width: 'minmax(0, 2fr)', cell: ({ reason }) => reason },
+    ]} />
   );
 }
 
@@ -52,8 +58,15 @@ function Facts({ status }: { status: Standby }): JSX.Element {
       <div><dt>{status.source ? t('standby.source') : t('standby.clusterId')}</dt><dd><code>{status.source || status.clusterId}</code></dd></div>
       {status.role !== 'promoted' && <div><dt>{t('standby.lag')}</dt><dd>{status.lossless ? t('standby.lossless') : lag}</dd></div>}
       {status.role === 'standby' && <div><dt>{t('standby.behind')}</dt><dd>{say.whole(status.tablesBehind)} / {say.whole(status.tables)}</dd></div>}
+      {status.tablesUnreadable > 0 && <div><dt>{t('standby.unreadable')}</dt><dd><Badge tone="error">{say.whole(status.tablesUnreadable)}</Badge></dd></div>}
     </dl>
   );
+}
+
+/** The promotion checks the tables again, and may find more than the dialog has shown. */
+async function promoteWithLoss(): Promise<void> {
+  const { unreadable } = await api.promote(true);
+  if (unreadable.length > 0) note(`${t('standby.unreadable')}: ${unreadable.map(({ table }) => table).join(', ')}`);
 }
 
 function ActionDialog({ action, status, onClose }: { action: Action; status: Standby; onClose: () => void }): JSX.Element {
@@ -67,8 +80,10 @@ function ActionDialog({ action, status, onClose }: { action: Action; status: Sta
     );
   }
   if (action === 'promote' && !status.lossless) {
-    const text = t('standby.lossText', { time: status.completeUntil ?? '–' });
-    return <Confirm title={title} text={text} name="promote" action={title} order={() => api.promote(true)} onClose={onClose} />;
+    const text = status.tablesUnreadable > 0
+      ? t('standby.unreadableText', { tables: status.unreadable.map(({ table }) => table).join(', ') })
+      : t('standby.lossText', { time: status.completeUntil ?? '–' });
+    return <Confirm title={title} text={text} name="promote" action={title} order={promoteWithLoss} onClose={onClose} />;
   }
   const order = action === 'promote' ? () => api.promote(false) : api[action];
   return <Confirm title={title} text={t(`standby.${action}Text`)} action={title} order={order} onClose={onClose} />;

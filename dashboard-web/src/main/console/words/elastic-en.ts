@@ -129,4 +129,6 @@ export const elasticEn = {
   'standby.role.standby': 'standby, read-only',
   'standby.source': 'Cluster id of the primary',
   'standby.title': 'Standby region',
+  'standby.unreadable': 'Unreadable tables',
+  'standby.unreadableText': 'These tables cannot be read, and a promotion ends their repair: {tables}. The last writes to other tables may be lost too.',
 };

@@ -131,4 +131,6 @@ export const elasticZh: Record<keyof typeof elasticEn, string> = {
   'standby.role.standby': '备用，只读',
   'standby.source': '主区域的集群 ID',
   'standby.title': '备用区域',
+  'standby.unreadable': '无法读取的表',
+  'standby.unreadableText': '这些表无法读取，提升后将不再修复：{tables}。其他表最近的写入也可能丢失。',
 };

@@ -30,14 +30,15 @@ final class LaggingCopy implements AutoCloseable {
 
   private final Path source;
   private final Path target;
-  private final Random random = new Random(66);
+  private final Random random;
   private final Set<String> known = new HashSet<>();
   private final List<Change> pending = new ArrayList<>();
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   private Predicate<String> held = _ -> false;
   private long tick;
 
-  LaggingCopy(Path source, Path target) {
+  LaggingCopy(Path source, Path target, long seed) {
+    this.random = new Random(seed);
     this.source = source;
     this.target = target;
     var _ = timer.scheduleWithFixedDelay(this::step, 0, TICK_MS, TimeUnit.MILLISECONDS);

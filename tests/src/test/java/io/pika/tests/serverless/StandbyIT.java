@@ -3,7 +3,6 @@ package io.pika.tests.serverless;
 import static io.pika.testkit.process.ServerlessCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.testkit.process.AdminApi;
 import io.pika.testkit.process.Pause;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
@@ -17,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.assertj.core.data.Offset;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,37 +25,23 @@ import tools.jackson.databind.JsonNode;
 class StandbyIT {
   private static final String PASSWORD = TestCluster.passwordOf("acme");
 
-  private final ServerlessCluster primary = prepare();
-  private final ServerlessCluster standby = prepare();
-  private LaggingCopy copy;
-
-  private static ServerlessCluster prepare() {
-    ServerlessCluster cluster = ServerlessCluster
-        .prepare(TestCluster.of(0).node("node-1", "gateway,wal,storage").node("compute-1", "compute")
-            .nodeSetting("upload-interval", "300ms").nodeSetting("wake-timeout", "60s")
-            .nodeSetting("request-timeout", "15s"))
-        .withDedicatedCompute()
-        .withEncryption();
-    cluster.processes().manager().set("standby-interval", "1s");
-    cluster.processes().manager().set("usage-interval", "1s");
-    return cluster;
-  }
+  private final ServerlessCluster primary = RegionPair.prepare();
+  private final ServerlessCluster standby = RegionPair.prepare();
+  private RegionPair regions;
 
   @BeforeEach
   void start() {
     primary.startAll();
     standby.startAll();
-    copy = new LaggingCopy(primary.objectDirectory(), standby.objectDirectory());
     primary.createTenant("acme", "shared");
-    String source = primary.api().post("/standby/enable", Map.of()).good().get("clusterId").asString();
+    regions = new RegionPair(primary, standby, 66);
     assertThat(primary.api().post("/standby/follow", Map.of("source", "other")).status()).isEqualTo(409);
-    standby.api().post("/standby/follow", Map.of("source", source)).good();
   }
 
   @AfterEach
   void stop() {
-    if (copy != null) {
-      copy.close();
+    if (regions != null) {
+      regions.close();
     }
     primary.close();
     standby.close();
@@ -70,7 +54,7 @@ class StandbyIT {
       call(writer, "SET count 0", "ACL SETUSER reader on >reader-secret ~* +get", "SET brief 1 PX 1500");
       primary.api().post("/tables", Map.of("name", "acme/dropped", "serverless", true)).good();
       primary.api().post("/tables", Map.of("name", "acme/draft", "serverless", true)).good();
-      awaitCopied();
+      regions.awaitCopied();
       try (RespConnection reader = login(standby, PASSWORD)) {
         sample.assertIntact(reader);
         for (String write : new String[]{"SET count 1", "FLUSHALL",
@@ -84,7 +68,7 @@ class StandbyIT {
         primary.awaitJob(
             primary.api().post(TestCluster.path("acme/draft") + "/rename", Map.of("name", "acme/renamed")));
         call(writer, "SELECT 3", "SET swapped 3", "SWAPDB 0 3", "SELECT 0", "ACL DELUSER reader");
-        awaitCopied();
+        regions.awaitCopied();
         assertThat(standby.api().get(TestCluster.path("acme/dropped")).body().path("state").asString(""))
             .isNotEqualTo("ready");
         assertThat(standby.processes().table("acme/renamed").get("database"))
@@ -92,12 +76,12 @@ class StandbyIT {
         assertThat(call(reader, "GET swapped")).isEqualTo(RespValue.bulk("3"));
         assertThat(call(reader, "ACL USERS").toString()).doesNotContain("reader");
 
-        assertThat(promote(false).body().get("code").asString()).isEqualTo("writes_may_be_lost");
+        assertThat(regions.promote(false).body().get("code").asString()).isEqualTo("writes_may_be_lost");
         call(writer, "SET last word");
         primary.api().post("/standby/fence", Map.of()).good();
-        await("the standby has every write", () -> status().get("lossless").asBoolean());
+        await("the standby has every write", () -> regions.status().get("lossless").asBoolean());
         assertThat(writer.call("SET", "too", "late").text()).startsWith("READONLY");
-        assertThat(promote(false).good().get("lossless").asBoolean()).isTrue();
+        assertThat(regions.promote(false).good().get("lossless").asBoolean()).isTrue();
         assertThat(Replies.awaitSuccess(reader, "APPEND", "last", "s").number()).isEqualTo(5);
         call(reader, "SELECT 3");
         sample.assertIntact(reader);
@@ -119,7 +103,7 @@ class StandbyIT {
     while (seen.size() < 5 || acknowledged.size() < 150) {
       long written = call(writer, "INCR count").number();
       acknowledged.put(Instant.now().plusMillis(1), written);
-      Instant claimed = Instant.parse(status().get("completeUntil").asString());
+      Instant claimed = Instant.parse(regions.status().get("completeUntil").asString());
       long read = Long.parseLong(call(reader, "GET count").text());
       assertThat(read).isBetween(Math.max(newest, acknowledged.lowerEntry(claimed).getValue()), written);
       newest = read;
@@ -133,48 +117,31 @@ class StandbyIT {
   void afterALossTheStandbyHasAPrefixOfTheWritesAndReportsAFormerPrimaryThatStillRuns() throws IOException {
     try (RespConnection writer = login(primary, PASSWORD)) {
       call(writer, "RPUSH log 1");
-      awaitCopied();
+      regions.awaitCopied();
       standby.processes().manager().kill();
       standby.processes().manager().start();
       primary.api().put("/tenants/acme/password", Map.of("password", "a-new-tenant-secret")).good();
-      awaitCopied();
+      regions.awaitCopied();
     }
     try (RespConnection writer = login(primary, "a-new-tenant-secret");
         RespConnection reader = login(standby, "a-new-tenant-secret")) {
       // Manifests and checkpoints arrive, but not the data that they name.
-      copy.hold(key -> key.endsWith(".delta"));
+      regions.hold(key -> key.endsWith(".delta"));
       call(writer, "RPUSH log 2");
       Instant lost = Instant.now();
-      await("the table is behind", () -> status().at("/behind/0/table").asString("").equals("acme/db0"));
+      await("the table is behind", () -> regions.status().at("/behind/0/table").asString("").equals("acme/db0"));
       assertThat(call(reader, "LLEN log").number()).isEqualTo(1);
 
-      JsonNode promoted = promote(true).good();
+      JsonNode promoted = regions.promote(true).good();
       assertThat(Instant.parse(promoted.get("completeUntil").asString())).isBefore(lost);
       assertThat(Replies.awaitSuccess(reader, "RPUSH", "log", "3").number()).isEqualTo(2);
-      copy.hold(_ -> false);
+      regions.hold(_ -> false);
       await("the alert",
           () -> standby.api().get("/alerts").good().toString().contains("former-primary-running"));
       standby.api().post(TestCluster.path("acme/db0") + "/suspend", Map.of()).good();
       assertThat(call(reader, "LRANGE log 0 -1").items()).containsExactly(RespValue.bulk("1"),
           RespValue.bulk("3"));
     }
-  }
-
-  private AdminApi.Answer promote(boolean acceptLoss) {
-    return Awaitility.await().atMost(ServerlessCluster.TIMEOUT)
-        .until(() -> standby.api().post("/standby/promote", Map.of("acceptLoss", acceptLoss)),
-            answer -> answer.status() != 503);
-  }
-
-  private JsonNode status() {
-    return standby.api().get("/standby").good();
-  }
-
-  private void awaitCopied() {
-    Instant now = Instant.now();
-    Awaitility.await().atMost(ServerlessCluster.TIMEOUT).until(() -> standby.api().get("/standby").body(),
-        status -> status.has("completeUntil")
-            && Instant.parse(status.get("completeUntil").asString()).isAfter(now));
   }
 
   private static RespConnection login(ServerlessCluster cluster, String password) throws IOException {

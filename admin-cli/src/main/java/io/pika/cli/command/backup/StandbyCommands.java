@@ -35,7 +35,7 @@ public final class StandbyCommands {
       screen.card(status,
           List.of(Column.of("role", "role"), Column.of("cluster", "clusterId"),
               Column.of("read-only", "readOnly"),
-              Column.of("last checkpoint", "checkpointAt"), Column.of("error", "error")));
+              Column.of("last checkpoint", "checkpointAt"), Column.of("all writes uploaded", "lossless"), Column.of("error", "error")));
       return ExitCode.OK;
     }
     screen.card(status,
@@ -44,11 +44,17 @@ public final class StandbyCommands {
             Column.computed("lag",
                 row -> row.has("lagMs") ? Cells.duration(Duration.ofMillis(row.path("lagMs").asLong())) : ""),
             Column.of("has every write", "lossless"), Column.of("tables", "tables"),
-            Column.of("tables behind", "tablesBehind"),
+            Column.of("tables behind", "tablesBehind"), Column.of("tables unreadable", "tablesUnreadable"),
             Column.of("error", "error")));
+    nameTables(screen, status);
+    return ExitCode.OK;
+  }
+
+  private static void nameTables(Screen screen, JsonNode status) {
+    status.path("unreadable").forEach(table -> screen.hint(
+        TextTable.clean(table.path("table").asString() + " cannot be read: " + table.path("reason").asString())));
     status.path("behind").forEach(table -> screen
         .hint(TextTable.clean(table.path("table").asString() + ": " + table.path("reason").asString())));
-    return ExitCode.OK;
   }
 
   @Command(name = "enable", mixinStandardHelpOptions = true, description = "On the primary: write the checkpoints that a standby follows. Also ends a fence.")
@@ -72,8 +78,11 @@ public final class StandbyCommands {
 
   @Command(name = "fence", mixinStandardHelpOptions = true, description = "On the primary: refuse writes and upload everything, so that a promotion loses nothing.")
   int fence(@Mixin ManagerOptions manager, @Mixin OutputOptions output) throws Exception {
-    output.screen(surroundings).done(manager.api(surroundings).order("POST", "/standby/fence", null),
-        "serverless tables now refuse writes; promote the standby once its status says that it has every write");
+    JsonNode status = manager.api(surroundings).order("POST", "/standby/fence", null);
+    output.screen(surroundings).done(status, (status.path("lossless").asBoolean(false)
+        ? "serverless tables now refuse writes, and all are uploaded"
+        : "the fence is stored, but some tables may still accept writes or are not uploaded yet")
+        + "; promote the standby once its status says that it has every write");
     return ExitCode.OK;
   }
 
@@ -83,14 +92,33 @@ public final class StandbyCommands {
       throws Exception {
     ManagerApi api = manager.api(surroundings);
     JsonNode status = api.order("POST", "/standby/promote", Map.of("acceptLoss", acceptLoss));
-    String loss = status.has("completeUntil")
-        ? "; writes after " + status.path("completeUntil").asString() + " may be missing"
-        : "";
-    output.screen(surroundings).done(status,
-        "this cluster accepts writes"
-            + (status.path("lossless").asBoolean(false) ? ", and nothing was lost" : loss)
-            + ". Stop the bucket's replication, and send the clients here");
-    return ExitCode.OK;
+    Screen screen = output.screen(surroundings);
+    String gap = gap(status);
+    screen.done(status, "this cluster accepts writes" + (gap.isEmpty() ? loss(status) : ", but " + gap)
+        + ". Stop the bucket's replication, and send the clients here");
+    nameTables(screen, status);
+    if (!status.path("error").asString("").isEmpty()) {
+      screen.hint(TextTable.clean(status.path("error").asString()));
+    }
+    return gap.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  /** Empty unless more may be lost than the last writes, which is all that --accept-loss stands for. */
+  private static String gap(JsonNode status) {
+    if (status.path("tablesUnreadable").asInt(0) > 0) {
+      return "some tables cannot be read";
+    }
+    if (!status.path("error").asString("").isEmpty()) {
+      return "its tables could not be brought up to date and checked";
+    }
+    return status.path("tablesBehind").asInt(0) > 0 && !status.has("completeUntil") ? "some tables were never copied" : "";
+  }
+
+  private static String loss(JsonNode status) {
+    if (status.path("lossless").asBoolean(false)) {
+      return ", and nothing was lost";
+    }
+    return status.has("completeUntil") ? "; writes after " + status.path("completeUntil").asString() + " may be missing" : "";
   }
 
   @Command(name = "disable", mixinStandardHelpOptions = true, description = "Stop writing checkpoints, or watching a former primary. Also ends a fence.")

@@ -1,7 +1,6 @@
 package io.pika.manager.jobs.standby;
 
 import io.grpc.StatusRuntimeException;
-import io.pika.core.model.TableState;
 import io.pika.core.model.Tenant;
 import io.pika.core.model.TenantNames;
 import io.pika.core.rpc.ObjectsProto.StandbyCheckpoint;
@@ -16,7 +15,6 @@ import io.pika.manager.jobs.task.TaskFailure;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.request.JobRequest;
-import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,7 +29,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
-/** A standby's rounds: reads the primary's newest checkpoint, and updates the tables that are behind it. For one thread and term. */
+/**
+ * A standby's rounds: checks its tables, reads the primary's newest checkpoint, and replaces the tables that are behind it or unreadable.
+ * For one thread and term.
+ */
 final class Follower implements StandbyRounds.Round {
   /** As many as the jobs of one kind that run at a time. */
   private static final int PARALLEL_COPIES = 4;
@@ -43,6 +44,7 @@ final class Follower implements StandbyRounds.Round {
   private final StorageCalls storage;
   private final Checkpoints checkpoints;
   private final SettingsCopy settings;
+  private final TableChecks checks;
   private final Map<String, TableCopy> byPrefix = new HashMap<>();
   /** By tenant name: the version of the descriptor from which it has its settings. */
   private final Map<String, Long> tenantVersions = new HashMap<>();
@@ -55,19 +57,27 @@ final class Follower implements StandbyRounds.Round {
     this.storage = new StorageCalls(term, channels);
     this.checkpoints = new Checkpoints(StorageObjects.of(term, channels).readingFrom(source));
     this.settings = new SettingsCopy(term);
+    this.checks = new TableChecks(term, storage, source);
   }
 
   @Override
   public StandbyStatus run(StandbyRounds.Depth depth) throws IOException, InterruptedException {
+    checks.run(depth);
+    if (!checks.unreadable().isEmpty()) {
+      // The repair may bring an older state.
+      completeMs = 0;
+      byPrefix.values().forEach(TableCopy::resetIfUnreadable);
+    }
     checkpoint = checkpoints.newestAfter(checkpoint.getTimeMs()).orElse(checkpoint);
     if (checkpoint.getTimeMs() == 0) {
-      throw new IOException("the object store has no checkpoint of cluster " + source
+      return new StandbyStatus(0, 0, false, 0, List.of(), checks.unreadable(),
+          "the object store has no checkpoint of cluster " + source
           + "; run ./pika standby enable there, and check the bucket's replication");
     }
     List<StandbyTable> tables = checkpoint.getTablesList();
     byPrefix.keySet().retainAll(tables.stream().map(StandbyTable::getPrefix).collect(Collectors.toSet()));
     tables.forEach(
-        table -> byPrefix.computeIfAbsent(table.getPrefix(), prefix -> new TableCopy(term, storage, prefix)));
+        table -> byPrefix.computeIfAbsent(table.getPrefix(), prefix -> new TableCopy(term, storage, checks, prefix)));
     // New tables go first, so that no replacement under its temporary name has their database number.
     List<StandbyTable> due = tables.stream()
         .filter(table -> !copy(table).isCurrent(table)
@@ -76,18 +86,23 @@ final class Follower implements StandbyRounds.Round {
     for (List<StandbyTable> step : due.stream().gather(Gatherers.windowFixed(TABLES_PER_STEP)).toList()) {
       update(step);
     }
-    List<StandbyTable> behind = tables.stream().filter(table -> !copy(table).isCurrent(table)).toList();
     if (tables.stream()
         .allMatch(table -> copy(table).descriptorVersion() >= Math.max(1, table.getDescriptorVersion()))) {
       removeWhatThePrimaryLacks();
     }
+    return status(tables);
+  }
+
+  private StandbyStatus status(List<StandbyTable> tables) {
+    List<StandbyTable> behind = tables.stream().filter(table -> !copy(table).isCurrent(table)).toList();
+    List<StandbyStatus.Unreadable> unreadable = checks.unreadable();
     // A table that is new to the standby was created after the last time at which it was complete.
     completeMs = Math.max(completeMs,
         tables.stream().mapToLong(table -> copy(table).completeMs(table, checkpoint.getTimeMs())).min()
             .orElse(checkpoint.getTimeMs()));
-    return new StandbyStatus(checkpoint.getTimeMs(), completeMs, checkpoint.getFenced() && behind.isEmpty(),
-        tables.size(),
-        behind.stream().map(table -> copy(table).behind()).toList(), "");
+    return new StandbyStatus(checkpoint.getTimeMs(), unreadable.isEmpty() ? completeMs : 0,
+        checkpoint.getFenced() && behind.isEmpty() && unreadable.isEmpty(), tables.size(),
+        behind.stream().map(table -> copy(table).behind()).toList(), unreadable, "");
   }
 
   private TableCopy copy(StandbyTable table) {
@@ -145,10 +160,8 @@ final class Follower implements StandbyRounds.Round {
   /** A tenant without tables only loses its password. Deleting it would destroy keys that the primary may still use. */
   private void removeWhatThePrimaryLacks() throws InterruptedException {
     Set<String> names = byPrefix.values().stream().map(TableCopy::name).collect(Collectors.toSet());
-    for (TableRecord table : List.copyOf(term.state().tables().values())) {
-      Lineage lineage = table.details().lineage();
-      if (table.state() == TableState.READY && lineage != null && lineage.kind() == Lineage.Kind.RECOVERY
-          && lineage.location().startsWith(source + "/") && !names.contains(table.name())) {
+    for (TableRecord table : checks.copies()) {
+      if (!names.contains(table.name())) {
         TaskContext.await(term.submit(
             new JobRequest.DropTable(table.id(), JobRecord.Origin.because("the primary has no such table"))));
       }

@@ -72,7 +72,7 @@ final class Primary implements StandbyRounds.Round {
         .addAllTables(tables.stream().map(Known::entry).toList()).build()));
     checkpoints.prune(written);
     return new StandbyStatus(startMs, tables.stream().mapToLong(Known::completeMs).min().orElse(startMs),
-        last, tables.size(), List.of(),
+        last, tables.size(), List.of(), List.of(),
         tables.stream().map(Known::error).filter(error -> !error.isEmpty()).findFirst().orElse(""));
   }
 

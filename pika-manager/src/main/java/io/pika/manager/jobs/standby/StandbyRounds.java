@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ public final class StandbyRounds implements MeterBinder {
 
   enum Depth {
     CHECKPOINT,
-    /** Also the uploads after the last checkpoint, for a promotion. */
+    /** For a promotion: also copies the uploads after the last checkpoint, and checks every table. */
     ALL_THAT_ARRIVED
   }
 
@@ -80,11 +81,9 @@ public final class StandbyRounds implements MeterBinder {
       case PROMOTED -> _ -> watchSource(term, role);
     };
     for (boolean catchUp = false; term.state().config().role().equals(role);) {
-      StandbyStatus status = run(round, catchUp ? Depth.ALL_THAT_ARRIVED : Depth.CHECKPOINT, status(term));
-      last = new Outcome(term, role, status);
-      if (catchUp) {
-        caughtUp();
-      }
+      Depth depth = catchUp ? Depth.ALL_THAT_ARRIVED : Depth.CHECKPOINT;
+      StandbyStatus status = run(round, depth, status(term));
+      finished(new Outcome(term, role, status), depth);
       boolean fencing = role.kind() == RegionRole.Kind.FENCED && !status.lossless()
           && status.error().isEmpty();
       catchUp = catchUps.tryAcquire((fencing ? FENCING_INTERVAL : interval).toMillis(),
@@ -111,27 +110,44 @@ public final class StandbyRounds implements MeterBinder {
         .newestAfter(Math.max(role.sinceMs(), before.checkpointMs()));
     return new StandbyStatus(
         newer.map(found -> found.getFenced() ? 0 : found.getTimeMs()).orElse(before.checkpointMs()), 0, false,
-        0, List.of(), "");
+        0, List.of(), List.of(), "");
   }
 
-  private synchronized void caughtUp() {
-    catchingUp = false;
-    caughtUpAtMs = nowMs.getAsLong();
+  private synchronized void finished(Outcome outcome, Depth depth) {
+    last = outcome;
+    if (depth == Depth.ALL_THAT_ARRIVED) {
+      catchingUp = false;
+      caughtUpAtMs = nowMs.getAsLong();
+    }
     notifyAll();
   }
 
-  /** Has a standby copy all that has arrived, unless it just did. Returns false if that takes longer; it goes on then. */
+  /**
+   * Has a standby copy all that has arrived and check every table. Returns false if that takes longer. It goes on then, and its result
+   * serves one call that comes soon after its end.
+   */
   public synchronized boolean catchUp(Duration timeout) throws InterruptedException {
     if (nowMs.getAsLong() - caughtUpAtMs > CATCH_UP_VALID.toMillis()) {
       catchUps.drainPermits();
       catchUps.release();
       catchingUp = true;
     }
+    boolean done = await(() -> !catchingUp, timeout);
+    caughtUpAtMs = 0;
+    return done;
+  }
+
+  /** On a fenced primary: waits until all writers have ended and their writes are uploaded, or until the timeout. */
+  public void awaitLossless(Term term, Duration timeout) throws InterruptedException {
+    var _ = await(() -> status(term).lossless(), timeout);
+  }
+
+  private synchronized boolean await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
-    while (catchingUp && deadlineNanos - System.nanoTime() > 0) {
+    while (!condition.getAsBoolean() && deadlineNanos - System.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
     }
-    return !catchingUp;
+    return condition.getAsBoolean();
   }
 
   /** Of the current role. */
@@ -153,6 +169,10 @@ public final class StandbyRounds implements MeterBinder {
               "the former primary still accepted writes at " + Instant.ofEpochMilli(status.checkpointMs())
                   + ", and its bucket is still replicated here",
               "stop the replication now, because its deletes can damage these tables; then fence or stop that cluster");
+    }
+    if (!status.unreadable().isEmpty()) {
+      return alert(Alert.Code.STANDBY_LAGGING, "the standby region cannot read " + status.unreadableNames(),
+          "check the bucket's replication; a table is repaired when the primary's newest objects have arrived");
     }
     boolean neverComplete = status.completeMs() == 0 && !status.behind().isEmpty();
     if (status.error().isEmpty() && !neverComplete && status.lagMs(now) <= MAX_LAG.toMillis()) {
@@ -177,5 +197,7 @@ public final class StandbyRounds implements MeterBinder {
     Gauge.builder("pika_standby_tables_behind", () -> status(terms.get()).behind().size())
         .description("Tables of a standby that lack something of the primary's last checkpoint")
         .register(registry);
+    Gauge.builder("pika_standby_tables_unreadable", () -> status(terms.get()).unreadable().size())
+        .description("Tables of a standby that lack an object and could not be repaired").register(registry);
   }
 }

@@ -8,6 +8,7 @@ import io.pika.core.rpc.ObjectsProto.StandbyTable;
 import io.pika.core.rpc.TableDescriptor;
 import io.pika.core.topology.TenantCodec;
 import io.pika.manager.control.Term;
+import io.pika.manager.jobs.branch.BranchTasks;
 import io.pika.manager.jobs.branch.StorageCalls;
 import io.pika.manager.jobs.task.Descriptors;
 import io.pika.manager.jobs.task.NodeChannels;
@@ -32,14 +33,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A standby's copy of one table of the primary. Newer data becomes a new table that shares the replicated objects, and takes the place of
- * the previous one as in a restore in place. One thread at a time.
+ * A standby's copy of one table of the primary. Newer data becomes a new table that shares the replicated objects and has copies of them.
+ * It takes the place of the previous one as in a restore in place. One thread at a time.
  */
 final class TableCopy {
   private static final Duration JOB_TIMEOUT = Duration.ofMinutes(1);
 
   private final Term term;
   private final StorageCalls storage;
+  private final TableChecks checks;
   private final String prefix;
   /** The newest that has arrived. Its attachments, which may take megabytes, are dropped after each update. */
   private @Nullable TableDescriptor descriptor;
@@ -48,13 +50,11 @@ final class TableCopy {
   private long descriptorVersion;
   private long appliedVersion;
   private long arrivedEnd;
-  /** The local table that {@link #localEnd} is of, and how far it reaches; -1 if it is no copy of this table. */
-  private int localId = -1;
-  private long localEnd = -1;
   private long completeMs;
   private String problem = "";
 
-  TableCopy(Term term, StorageCalls storage, String prefix) {
+  TableCopy(Term term, StorageCalls storage, TableChecks checks, String prefix) {
+    this.checks = checks;
     this.term = term;
     this.storage = storage;
     this.prefix = prefix;
@@ -74,9 +74,25 @@ final class TableCopy {
   }
 
   boolean isCurrent(StandbyTable wanted) {
-    TableRecord local = term.state().table(name());
-    return local != null && local.id() == localId && localEnd >= wanted.getWalEnd()
+    return lastCheck() instanceof TableChecks.Intact local && local.walEnd() >= wanted.getWalEnd()
         && appliedVersion >= Math.max(1, wanted.getDescriptorVersion());
+  }
+
+  /** Null unless the table with this name is a copy of this one, and ready. */
+  private @Nullable TableRecord local() {
+    TableRecord local = term.state().table(name());
+    return local != null && local.state() == TableState.READY && isCopy(local) ? local : null;
+  }
+
+  private TableChecks.@Nullable Result lastCheck() {
+    TableRecord local = local();
+    return local == null ? null : checks.last(local);
+  }
+
+  void resetIfUnreadable() {
+    if (lastCheck() instanceof TableChecks.Unreadable) {
+      completeMs = 0;
+    }
   }
 
   /** Reads what has arrived. */
@@ -106,13 +122,18 @@ final class TableCopy {
     }
     try {
       followRename(source);
+      requireNoRunningCopy();
+      long localEnd = measureLocal();
       // A table without a manifest looks empty, also when the manifest is only late.
-      long minEnd = Math.max(measureLocal() + 1, Math.min(1, wanted.getWalEnd()));
+      long minEnd = Math.max(localEnd + 1, Math.min(1, wanted.getWalEnd()));
       if (arrivedEnd >= minEnd) {
+        if (localEnd < 0) {
+          appliedVersion = 0;
+        }
         copy(source, minEnd);
-        measureLocal();
+        localEnd = measureLocal();
       }
-      TableRecord local = term.state().table(name());
+      TableRecord local = local();
       if (local != null && localEnd >= 0 && isWhole && appliedVersion < descriptorVersion) {
         settings.applyToTable(local, source, descriptorVersion);
         appliedVersion = descriptorVersion;
@@ -143,20 +164,29 @@ final class TableCopy {
     return lineage != null && lineage.location().equals(prefix);
   }
 
+  /** How far the local table reaches; -1 if there is no readable copy, so that any state that has arrived replaces it. */
   private long measureLocal() {
-    TableRecord local = term.state().table(name());
-    if (local == null || local.state() != TableState.READY) {
-      localId = -1;
-      localEnd = -1;
-    } else if (local.id() != localId) {
-      localEnd = -1;
-      if (isCopy(local)) {
-        localEnd = storage.uploaded(local).getState().getWalEnd();
-        completeMs = Math.max(completeMs, Objects.requireNonNull(local.details().lineage()).atMs());
-      }
-      localId = local.id();
+    TableRecord local = local();
+    if (local == null) {
+      return -1;
     }
-    return localEnd;
+    return switch (checks.lastOrCheck(local)) {
+      case TableChecks.Intact intact -> {
+        completeMs = Math.max(completeMs, Objects.requireNonNull(local.details().lineage()).atMs());
+        yield intact.walEnd();
+      }
+      case TableChecks.Unreadable _ -> -1;
+      case TableChecks.Unknown(String reason) -> throw new TaskFailure("it could not be checked: " + reason);
+    };
+  }
+
+  /** The first copy of a large table takes many rounds. */
+  private void requireNoRunningCopy() {
+    JobRecord job = BranchTasks.jobReading(term.state(), prefix).orElse(null);
+    if (job != null) {
+      String waiting = job.task().waiting();
+      throw new TaskFailure("job " + job.id() + " is still copying it" + (waiting.isEmpty() ? "" : "; " + waiting));
+    }
   }
 
   private void copy(TableDescriptor source, long minEnd) throws InterruptedException {
@@ -170,9 +200,6 @@ final class TableCopy {
           "standby-" + UUID.randomUUID().toString().substring(24)));
       // The replaced state has expired from the start.
       lineage = lineage.expiringAt(1);
-    }
-    if (localEnd < 0) {
-      appliedVersion = 0;
     }
     Decision decision = TaskContext.await(term.submit(new JobRequest.RestoreTable(JobKind.RECOVER_TABLE,
         Descriptors.recovered(table.build(), term.serverless().backends()), lineage, values,
