@@ -92,7 +92,8 @@ class StandbyDataIT {
     regions.awaitCopied();
     standby.killAll();
     // Release 0.3.0 leaves the same tables and objects, but makes no copies.
-    filesBelow(standby.objectDirectory().toFile()).filter(file -> file.getPath().contains("/copies/")).toList()
+    filesBelow(standby.objectDirectory().toFile()).filter(file -> file.getPath().contains("/copies/"))
+        .toList()
         .forEach(file -> assertThat(file.delete()).isTrue());
     foldWithoutReplicatingThePacks(damaged);
     standby.startAll();
@@ -147,7 +148,8 @@ class StandbyDataIT {
 
   private void continueFromTheStandby(String table, Instant claimed) throws IOException {
     List<Version> versions = tables.remove(table);
-    int required = (int) versions.stream().filter(version -> version.acknowledged().isBefore(claimed)).count();
+    int required = (int) versions.stream().filter(version -> version.acknowledged().isBefore(claimed))
+        .count();
     if (required > 0 || standby.api().get(TestCluster.path(table)).isGood()) {
       Map<String, String> found = read(standby, table);
       boolean isRecent = versions.subList(Math.max(0, required - 1), versions.size()).stream()
@@ -191,7 +193,8 @@ class StandbyDataIT {
     regions.hold(key -> key.endsWith(".pack"));
     suspend(table);
     String directory = "/tables/" + primary.processes().table(table).get("id").asInt() + "-";
-    File replica = standby.objectDirectory().resolve(primary.api().get("/standby").good().get("clusterId").asString()).toFile();
+    File replica = standby.objectDirectory()
+        .resolve(primary.api().get("/standby").good().get("clusterId").asString()).toFile();
     await("the deletes are replicated", () -> filesBelow(replica).map(File::getPath)
         .noneMatch(path -> path.contains(directory) && path.endsWith(".delta")));
   }
@@ -203,7 +206,8 @@ class StandbyDataIT {
 
   private String create() {
     String table = "acme/t" + nextTable++;
-    primary.api().post("/tables?wait=15", Map.of("name", table, "serverless", true, "retention", "1s")).good();
+    primary.api().post("/tables?wait=15", Map.of("name", table, "serverless", true, "retention", "1s"))
+        .good();
     tables.put(table, new ArrayList<>(List.of(new Version(Instant.now(), Map.of()))));
     return table;
   }
@@ -265,7 +269,8 @@ class StandbyDataIT {
 
   private static String metrics(ServerlessCluster cluster) throws IOException, InterruptedException {
     HttpRequest request = HttpRequest
-        .newBuilder(URI.create("http://127.0.0.1:" + cluster.processes().manager().setting("port") + "/metrics"))
+        .newBuilder(
+            URI.create("http://127.0.0.1:" + cluster.processes().manager().setting("port") + "/metrics"))
         .header("Authorization", "Bearer " + cluster.processes().adminToken()).build();
     try (HttpClient http = HttpClient.newHttpClient()) {
       return http.send(request, HttpResponse.BodyHandlers.ofString()).body();

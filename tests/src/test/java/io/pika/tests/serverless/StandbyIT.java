@@ -129,7 +129,8 @@ class StandbyIT {
       regions.hold(key -> key.endsWith(".delta"));
       call(writer, "RPUSH log 2");
       Instant lost = Instant.now();
-      await("the table is behind", () -> regions.status().at("/behind/0/table").asString("").equals("acme/db0"));
+      await("the table is behind",
+          () -> regions.status().at("/behind/0/table").asString("").equals("acme/db0"));
       assertThat(call(reader, "LLEN log").number()).isEqualTo(1);
 
       JsonNode promoted = regions.promote(true).good();

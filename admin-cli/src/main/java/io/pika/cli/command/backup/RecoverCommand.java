@@ -121,7 +121,8 @@ public final class RecoverCommand implements Callable<Integer> {
     for (JsonNode table : answer.path("tables")) {
       if (table.has("job") && wait.noWait) {
         JobBody job = Bodies.read(table.path("job"), JobBody.class);
-        if (table.path("status").asString("").equals("recovered") && table.at("/job/status").asString("").equals("running")) {
+        if (table.path("status").asString("").equals("recovered")
+            && table.at("/job/status").asString("").equals("running")) {
           table.asObject().put("status", "recovering");
         }
         screen.hint("job " + job.id() + ": " + Jobs.title(job));

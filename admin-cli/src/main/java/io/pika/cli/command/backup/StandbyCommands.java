@@ -35,7 +35,8 @@ public final class StandbyCommands {
       screen.card(status,
           List.of(Column.of("role", "role"), Column.of("cluster", "clusterId"),
               Column.of("read-only", "readOnly"),
-              Column.of("last checkpoint", "checkpointAt"), Column.of("all writes uploaded", "lossless"), Column.of("error", "error")));
+              Column.of("last checkpoint", "checkpointAt"), Column.of("all writes uploaded", "lossless"),
+              Column.of("error", "error")));
       return ExitCode.OK;
     }
     screen.card(status,
@@ -52,7 +53,8 @@ public final class StandbyCommands {
 
   private static void nameTables(Screen screen, JsonNode status) {
     status.path("unreadable").forEach(table -> screen.hint(
-        TextTable.clean(table.path("table").asString() + " cannot be read: " + table.path("reason").asString())));
+        TextTable
+            .clean(table.path("table").asString() + " cannot be read: " + table.path("reason").asString())));
     status.path("behind").forEach(table -> screen
         .hint(TextTable.clean(table.path("table").asString() + ": " + table.path("reason").asString())));
   }
@@ -111,14 +113,18 @@ public final class StandbyCommands {
     if (!status.path("error").asString("").isEmpty()) {
       return "its tables could not be brought up to date and checked";
     }
-    return status.path("tablesBehind").asInt(0) > 0 && !status.has("completeUntil") ? "some tables were never copied" : "";
+    return status.path("tablesBehind").asInt(0) > 0 && !status.has("completeUntil")
+        ? "some tables were never copied"
+        : "";
   }
 
   private static String loss(JsonNode status) {
     if (status.path("lossless").asBoolean(false)) {
       return ", and nothing was lost";
     }
-    return status.has("completeUntil") ? "; writes after " + status.path("completeUntil").asString() + " may be missing" : "";
+    return status.has("completeUntil")
+        ? "; writes after " + status.path("completeUntil").asString() + " may be missing"
+        : "";
   }
 
   @Command(name = "disable", mixinStandardHelpOptions = true, description = "Stop writing checkpoints, or watching a former primary. Also ends a fence.")

@@ -62,7 +62,8 @@ public final class StorageCalls {
 
   /** For a target that is ready, the storage server only checks the result. */
   private static BranchRequest.Builder repeatedRecovery(TableRecord table) {
-    return BranchRequest.newBuilder().setSourcePrefix(Objects.requireNonNull(table.details().lineage()).location())
+    return BranchRequest.newBuilder()
+        .setSourcePrefix(Objects.requireNonNull(table.details().lineage()).location())
         .setTargetTable(table.id()).setTargetPrefix(table.asServerless().storage().prefix());
   }
 

@@ -72,12 +72,13 @@ final class Follower implements StandbyRounds.Round {
     if (checkpoint.getTimeMs() == 0) {
       return new StandbyStatus(0, 0, false, 0, List.of(), checks.unreadable(),
           "the object store has no checkpoint of cluster " + source
-          + "; run ./pika standby enable there, and check the bucket's replication");
+              + "; run ./pika standby enable there, and check the bucket's replication");
     }
     List<StandbyTable> tables = checkpoint.getTablesList();
     byPrefix.keySet().retainAll(tables.stream().map(StandbyTable::getPrefix).collect(Collectors.toSet()));
     tables.forEach(
-        table -> byPrefix.computeIfAbsent(table.getPrefix(), prefix -> new TableCopy(term, storage, checks, prefix)));
+        table -> byPrefix.computeIfAbsent(table.getPrefix(),
+            prefix -> new TableCopy(term, storage, checks, prefix)));
     // New tables go first, so that no replacement under its temporary name has their database number.
     List<StandbyTable> due = tables.stream()
         .filter(table -> !copy(table).isCurrent(table)

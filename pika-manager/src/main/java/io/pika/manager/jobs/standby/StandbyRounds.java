@@ -142,7 +142,8 @@ public final class StandbyRounds implements MeterBinder {
     var _ = await(() -> status(term).lossless(), timeout);
   }
 
-  private synchronized boolean await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
+  private synchronized boolean await(BooleanSupplier condition, Duration timeout)
+      throws InterruptedException {
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean() && deadlineNanos - System.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());

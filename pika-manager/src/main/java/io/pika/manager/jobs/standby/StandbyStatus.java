@@ -34,8 +34,11 @@ public record StandbyStatus(long checkpointMs, long completeMs, boolean lossless
 
   /** The first few unreadable tables, for a message. */
   public String unreadableNames() {
-    return unreadable.stream().limit(MAX_NAMED_TABLES).map(Unreadable::table).collect(Collectors.joining(", "))
-        + (unreadable.size() > MAX_NAMED_TABLES ? " and " + (unreadable.size() - MAX_NAMED_TABLES) + " more" : "");
+    return unreadable.stream().limit(MAX_NAMED_TABLES).map(Unreadable::table)
+        .collect(Collectors.joining(", "))
+        + (unreadable.size() > MAX_NAMED_TABLES
+            ? " and " + (unreadable.size() - MAX_NAMED_TABLES) + " more"
+            : "");
   }
 
   public long lagMs(long nowMs) {

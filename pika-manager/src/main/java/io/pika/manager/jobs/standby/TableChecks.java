@@ -101,8 +101,8 @@ final class TableChecks {
   }
 
   List<StandbyStatus.Unreadable> unreadable() {
-    return copies().stream()
-        .<StandbyStatus.Unreadable>flatMap(table -> last(table) instanceof Unreadable(String reason)
+    return copies()
+        .stream().<StandbyStatus.Unreadable>flatMap(table -> last(table) instanceof Unreadable(String reason)
             ? Stream.of(new StandbyStatus.Unreadable(table.name(), reason))
             : Stream.empty())
         .toList();

@@ -185,7 +185,8 @@ final class TableCopy {
     JobRecord job = BranchTasks.jobReading(term.state(), prefix).orElse(null);
     if (job != null) {
       String waiting = job.task().waiting();
-      throw new TaskFailure("job " + job.id() + " is still copying it" + (waiting.isEmpty() ? "" : "; " + waiting));
+      throw new TaskFailure(
+          "job " + job.id() + " is still copying it" + (waiting.isEmpty() ? "" : "; " + waiting));
     }
   }
 

@@ -53,7 +53,8 @@ public final class RecoveryApi {
     StorageCalls storage = new StorageCalls(call.term(), channels);
     ObjectNode json = Call.object().put("objectStore", storage.objectStore());
     Catalog catalog = Catalog.read(call.term().state(), storage);
-    json.putArray("tables").addAll(catalog.entries().stream().map(entry -> view(catalog, entry, catalog.recoveredAs(entry).orElse(null))).toList());
+    json.putArray("tables").addAll(catalog.entries().stream()
+        .map(entry -> view(catalog, entry, catalog.recoveredAs(entry).orElse(null))).toList());
     call.answer(200, json);
   }
 
@@ -78,8 +79,9 @@ public final class RecoveryApi {
     Map<String, Long> jobs = new RecoveryPlan(call, before, chosen.stream().filter(entry -> names.isEmpty()
         ? before.status(entry) == Status.RECOVERABLE
         : result(call, before, entry, newName).isEmpty()).toList(), newName).start();
-    chosen.forEach(entry -> result(call, before, entry, newName).map(table -> term.state().lifeJob(table.id()))
-        .ifPresent(job -> jobs.putIfAbsent(entry.prefix(), job.id())));
+    chosen
+        .forEach(entry -> result(call, before, entry, newName).map(table -> term.state().lifeJob(table.id()))
+            .ifPresent(job -> jobs.putIfAbsent(entry.prefix(), job.id())));
     boolean done = term.controller().await(() -> jobs.values().stream()
         .map(term.state()::job).noneMatch(job -> job != null && job.isRunning()), timeout);
     Catalog after = before.refreshed();
@@ -107,14 +109,16 @@ public final class RecoveryApi {
   }
 
   /** The table that the request asks for, if it exists. Under a new name, a recovery under any other name does not count. */
-  private static Optional<TableRecord> result(Call call, Catalog catalog, Entry entry, @Nullable String newName) {
+  private static Optional<TableRecord> result(Call call, Catalog catalog, Entry entry,
+      @Nullable String newName) {
     if (newName == null) {
       return catalog.recoveredAs(entry);
     }
     return Optional.ofNullable(call.term().state().table(call.caller().qualifyBeside(entry.name(), newName)))
         .filter(table -> {
           Lineage lineage = table.details().lineage();
-          return lineage != null && lineage.kind() == Lineage.Kind.RECOVERY && lineage.location().equals(entry.prefix());
+          return lineage != null && lineage.kind() == Lineage.Kind.RECOVERY
+              && lineage.location().equals(entry.prefix());
         });
   }
 

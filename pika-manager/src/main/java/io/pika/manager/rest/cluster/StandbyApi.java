@@ -65,7 +65,8 @@ public record StandbyApi(StandbyRounds rounds, LongSupplier nowMs) {
     RegionRole role = call.term().state().config().role();
     if (role.kind() == Kind.STANDBY && !rounds.catchUp(CATCH_UP_WAIT)) {
       throw new ApiError(503, "standby_catching_up",
-          "the standby is copying the last objects that have arrived, and checking its tables", "repeat the request");
+          "the standby is copying the last objects that have arrived, and checking its tables",
+          "repeat the request");
     }
     StandbyStatus status = rounds.status(call.term());
     if (role.kind() == Kind.STANDBY && !status.lossless() && !acceptsLoss) {
@@ -78,7 +79,8 @@ public record StandbyApi(StandbyRounds rounds, LongSupplier nowMs) {
 
   private static String loss(StandbyStatus status) {
     if (!status.unreadable().isEmpty()) {
-      return "the standby cannot read " + status.unreadableNames() + ", and the objects for a repair have not arrived";
+      return "the standby cannot read " + status.unreadableNames()
+          + ", and the objects for a repair have not arrived";
     }
     if (!status.error().isEmpty()) {
       return "the standby could not catch up: " + status.error();

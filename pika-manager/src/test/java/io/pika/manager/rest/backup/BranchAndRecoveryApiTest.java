@@ -200,7 +200,8 @@ final class BranchAndRecoveryApiTest {
 
     assertThat(recover("{}")).containsExactly("damaged");
     assertThat(recover("{'tables':['cart'],'as':'again'}")).containsExactly("failed");
-    assertThat(refused("not_recovered", "DELETE", "/recovery?prefix=old/1/", "")).contains("a.pack is missing");
+    assertThat(refused("not_recovered", "DELETE", "/recovery?prefix=old/1/", ""))
+        .contains("a.pack is missing");
   }
 
   @Test

@@ -31,11 +31,14 @@ final class RegionServer {
   RegionServer(BlockStore blocks, String cluster, ModelTable model) {
     this.blocks = blocks;
     this.model = model;
-    Serverless serverless = new Serverless(1, new Serverless.Storage(1, 1, cluster + "/t" + model.id + "/"), 0,
+    Serverless serverless = new Serverless(1, new Serverless.Storage(1, 1, cluster + "/t" + model.id + "/"),
+        0,
         Serverless.Activation.of(Serverless.Phase.ACTIVE, 0));
     table = new StoredTable(
-        new StoredTable.Context(cluster, blocks, new ManifestCache(), new AdmissionController(System::nanoTime)),
-        new Table(model.id, "t" + model.id, ModelTable.SLOTS, TableState.READY, false, "", CrossSlot.REFUSE, Acks.NONE,
+        new StoredTable.Context(cluster, blocks, new ManifestCache(),
+            new AdmissionController(System::nanoTime)),
+        new Table(model.id, "t" + model.id, ModelTable.SLOTS, TableState.READY, false, "", CrossSlot.REFUSE,
+            Acks.NONE,
             List.of(new SlotRange(0, ModelTable.SLOTS - 1, model.epoch, 0, List.of(0))), 0, serverless),
         model.wal());
     uploader = new TableUploader(table, new TableUploader.Executors(Runnable::run, Runnable::run));
@@ -59,7 +62,8 @@ final class RegionServer {
   void assertLoadsTheModel() throws StorageException {
     ModelTable.Loaded loaded = new ModelTable.Loaded();
     long end = model.extent().end();
-    try (TableReader reader = new TableReader(model.id, () -> table, blocks, new TailBudget(ManualServer.CACHE_BYTES))) {
+    try (TableReader reader = new TableReader(model.id, () -> table, blocks,
+        new TailBudget(ManualServer.CACHE_BYTES))) {
       for (SlotCheckpoint slot : reader.checkpoints(end)) {
         CollectedRows
             .scan(reader, new At(slot.getSlot(), end), CollectedRows.allKeys(Direction.FORWARD), Limits.NONE)

@@ -210,7 +210,8 @@ class StandbySimTest {
     RegionServer owner = owners.get(table.id);
     owner.uploader.upload();
     var _ = new TableSeeder(owners.get(add(table.branch(nextId++, clockMs)).id).table).branch(
-        new TableSeeder.Origin(owner.table.storage().prefix(), owner.table.fetchManifest(), TableSeeder.LATEST, clockMs));
+        new TableSeeder.Origin(owner.table.storage().prefix(), owner.table.fetchManifest(),
+            TableSeeder.LATEST, clockMs));
   }
 
   private void drop(ModelTable table) throws StorageException {
@@ -271,6 +272,7 @@ class StandbySimTest {
   }
 
   private BlockStore blocks(FakeObjectStore store) {
-    return new BlockStore(store, new DiskCache(directory.resolve(UUID.randomUUID().toString()), ManualServer.CACHE_BYTES));
+    return new BlockStore(store,
+        new DiskCache(directory.resolve(UUID.randomUUID().toString()), ManualServer.CACHE_BYTES));
   }
 }

@@ -48,7 +48,8 @@ public final class BlockStore {
 
   /** The copies are keyed by their originals, which were found missing. */
   private record Shared(MemoryCache indexPages, MemoryCache chunks, Executor prefetch,
-      Map<Integer, TableUsage> tables, KeySource keys, Cache<String, String> copies, BooleanSupplier isReplica) {}
+      Map<Integer, TableUsage> tables, KeySource keys, Cache<String, String> copies,
+      BooleanSupplier isReplica) {}
 
   private final ObjectStore objects;
   private final DiskCache cache;
@@ -69,7 +70,8 @@ public final class BlockStore {
   public BlockStore(ObjectStore objects, DiskCache cache, long memoryBytes, Executor prefetch) {
     this(objects, cache, new Shared(new MemoryCache(memoryBytes / 3 * 2), new MemoryCache(memoryBytes / 3),
         prefetch, new ConcurrentHashMap<>(), KeySource.NONE,
-        Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_REMEMBERED_COPIES).build(), () -> false), new TableUsage(), NO_TABLE);
+        Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_REMEMBERED_COPIES).build(),
+        () -> false), new TableUsage(), NO_TABLE);
   }
 
   private BlockStore(ObjectStore objects, DiskCache cache, Shared shared, TableUsage usage, int table) {
@@ -83,13 +85,17 @@ public final class BlockStore {
   /** A view that decrypts. While encryption is on, only the view of a table can write anything but {@link #putUnencrypted}. */
   public BlockStore withKeys(KeySource keys) {
     return new BlockStore(objects, cache,
-        new Shared(indexPages(), chunks(), shared.prefetch(), shared.tables(), keys, shared.copies(), shared.isReplica()), usage, table);
+        new Shared(indexPages(), chunks(), shared.prefetch(), shared.tables(), keys, shared.copies(),
+            shared.isReplica()),
+        usage, table);
   }
 
   /** A view that knows when this cluster is a standby. */
   public BlockStore replicaWhile(BooleanSupplier isReplica) {
     return new BlockStore(objects, cache,
-        new Shared(indexPages(), chunks(), shared.prefetch(), shared.tables(), keys(), shared.copies(), isReplica), usage, table);
+        new Shared(indexPages(), chunks(), shared.prefetch(), shared.tables(), keys(), shared.copies(),
+            isReplica),
+        usage, table);
   }
 
   /** Whether the objects of other clusters are being replicated into this store, late and in any order. */
@@ -253,7 +259,8 @@ public final class BlockStore {
 
   private Optional<ByteBuffer> downloadCopy(String object, long offset, int length) throws StorageException {
     String stem = CopyName.stem(object);
-    for (String key : listKeys(ObjectName.prefixOf(object) + CopyName.DIRECTORY, stem, MAX_COPIES_PER_OBJECT)) {
+    for (String key : listKeys(ObjectName.prefixOf(object) + CopyName.DIRECTORY, stem,
+        MAX_COPIES_PER_OBJECT)) {
       Optional<ByteBuffer> bytes = key.startsWith(stem + ".") ? find(key, offset, length) : Optional.empty();
       if (bytes.isPresent()) {
         shared.copies().put(object, key);

@@ -77,7 +77,8 @@ public final class Catalog {
   /** One table of a replicated bucket, as far as its objects have arrived. */
   public ListTablesReply arrived(String prefix) throws StorageException {
     return ListTablesReply.newBuilder()
-        .addAllTables(describe(prefix, head -> ManifestContents.arrived(blocks, prefix, head)).stream().toList())
+        .addAllTables(
+            describe(prefix, head -> ManifestContents.arrived(blocks, prefix, head)).stream().toList())
         .build();
   }
 

@@ -85,11 +85,13 @@ public final class ManifestContents {
 
   static void removeCopied(BlockStore blocks, NavigableSet<String> objects, Predicate<CopyName> counts)
       throws StorageException {
-    removeListed(blocks, objects, CopyName::stem, key -> CopyName.parse(key).filter(counts).map(CopyName::original));
+    removeListed(blocks, objects, CopyName::stem,
+        key -> CopyName.parse(key).filter(counts).map(CopyName::original));
   }
 
   /** Lists one directory of each owner, only from the first of its objects to the last. */
-  private static void removeListed(BlockStore blocks, NavigableSet<String> objects, UnaryOperator<String> keyStart,
+  private static void removeListed(BlockStore blocks, NavigableSet<String> objects,
+      UnaryOperator<String> keyStart,
       Function<String, Optional<String>> objectOfKey) throws StorageException {
     for (String owner : objects.stream().map(ObjectName::prefixOf).distinct().toList()) {
       String first = keyStart.apply(objects.tailSet(owner, true).getFirst());

@@ -91,7 +91,8 @@ final class References {
     List<String> keys = new Listing(blocks, owner + REFERENCES).toList();
     Set<String> objects = new HashSet<>();
     for (String key : keys) {
-      find(key).filter(reference -> holders.test(reference.getHolderPrefix())).ifPresent(reference -> objects.addAll(reference.getObjectsList()));
+      find(key).filter(reference -> holders.test(reference.getHolderPrefix()))
+          .ifPresent(reference -> objects.addAll(reference.getObjectsList()));
     }
     return keys.equals(new Listing(blocks, owner + REFERENCES).toList())
         ? Optional.of(objects)

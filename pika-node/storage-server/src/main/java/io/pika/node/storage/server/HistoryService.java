@@ -81,7 +81,8 @@ public final class HistoryService extends TableHistoryGrpc.TableHistoryImplBase 
           "the target prefix is not that of the target table");
       if (request.hasSourcePrefix() && target.state() == TableState.READY) {
         // Repeating a finished recovery checks its result.
-        return created(request.hasFollowMinWalEnd() ? seeder(target).verifyCopies() : seeder(target).verify());
+        return created(
+            request.hasFollowMinWalEnd() ? seeder(target).verifyCopies() : seeder(target).verify());
       }
       try {
         BranchReply outcome = branchInto(target, request);

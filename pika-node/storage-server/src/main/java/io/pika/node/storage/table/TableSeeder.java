@@ -71,7 +71,8 @@ public final class TableSeeder {
 
   /** Checks that all objects of a seeded table exist, and returns its head. */
   public Manifest verify() throws StorageException {
-    return checkHead(head -> ManifestContents.checkExist(target.blocks, ManifestContents.objects(target.blocks, head)));
+    return checkHead(
+        head -> ManifestContents.checkExist(target.blocks, ManifestContents.objects(target.blocks, head)));
   }
 
   /** Like {@link #verify}, for a standby's table. Also makes the copies that it lacks, as far as their originals still exist. */
@@ -81,7 +82,8 @@ public final class TableSeeder {
 
   private Manifest checkHead(Check check) throws StorageException {
     Manifest head = target.history.newest().orElseThrow(() -> StorageException
-        .broken("object store " + target.blocks.location() + " has no manifest under " + target.storage.prefix()));
+        .broken("object store " + target.blocks.location() + " has no manifest under "
+            + target.storage.prefix()));
     try {
       check.run(head);
       return head;
