@@ -39,19 +39,15 @@ public final class ManifestContents {
     return sizes;
   }
 
+  /** Checks that every object exists. */
+  public static void checkAll(BlockStore blocks, Manifest manifest) throws StorageException {
+    checkExist(blocks, objects(blocks, manifest));
+  }
+
   /** Checks that objects exist: all of a small table, and the oldest of a large one, which a lifecycle rule would remove first. */
   public static void spotCheck(BlockStore blocks, Manifest manifest) throws StorageException {
-    check(blocks, manifest, MAX_CHECKED_PAGES);
-  }
-
-  /** Checks that every object exists, with one listing for each prefix and each thousand objects under it. */
-  public static void checkAll(BlockStore blocks, Manifest manifest) throws StorageException {
-    check(blocks, manifest, Integer.MAX_VALUE);
-  }
-
-  private static void check(BlockStore blocks, Manifest manifest, int maxPages) throws StorageException {
     NavigableSet<String> unseen = objects(blocks, manifest);
-    for (int page = 0; page < maxPages && !unseen.isEmpty(); page++) {
+    for (int page = 0; page < MAX_CHECKED_PAGES && !unseen.isEmpty(); page++) {
       String first = unseen.first();
       String justBefore = first.substring(0, first.length() - 1);
       blocks.listKeys(ObjectName.prefixOf(first) + ObjectName.DATA, justBefore, Listing.PAGE_KEYS)
@@ -64,7 +60,7 @@ public final class ManifestContents {
   }
 
   /** Checks that each of these packs and deltas, or a standby's copy of it, is in the store. */
-  public static void checkExist(BlockStore blocks, Set<String> objects) throws StorageException {
+  static void checkExist(BlockStore blocks, Set<String> objects) throws StorageException {
     NavigableSet<String> missing = missing(blocks, objects);
     if (!missing.isEmpty()) {
       throw missingError(blocks, missing.first());

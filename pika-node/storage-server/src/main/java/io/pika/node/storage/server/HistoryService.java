@@ -117,7 +117,6 @@ public final class HistoryService extends TableHistoryGrpc.TableHistoryImplBase 
       if (request.hasFollowMinWalEnd()) {
         return follow(target, request, seeder(target).arrived(request.getSourcePrefix(), head));
       }
-      ManifestContents.checkExist(context.blocks(), ManifestContents.objects(context.blocks(), head));
       return seed(target, request, request.getSourcePrefix(), head,
           Window.newBuilder().setFromMs(head.getHistoryFromMs())
               .setToMs(Math.max(head.getTimeMs(), head.getOriginTimeMs())).build());

@@ -71,8 +71,7 @@ public final class TableSeeder {
 
   /** Checks that all objects of a seeded table exist, and returns its head. */
   public Manifest verify() throws StorageException {
-    return checkHead(
-        head -> ManifestContents.checkExist(target.blocks, ManifestContents.objects(target.blocks, head)));
+    return checkHead(head -> ManifestContents.checkAll(target.blocks, head));
   }
 
   /** Like {@link #verify}, for a standby's table. Also makes the copies that it lacks, as far as their originals still exist. */
