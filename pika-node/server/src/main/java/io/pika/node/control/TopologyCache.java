@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The topology on the node's disk: a journal of the manager's own messages, from which the node starts when no
- * manager answers. Only a copy: a damaged one is put aside and the manager is asked. Used by one thread.
+ * manager answers. Only a copy: a damaged one is put aside and the manager is asked. One thread writes, and another may close it: a
+ * write that is under way ends first, and later ones fail.
  */
 public final class TopologyCache implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(TopologyCache.class);
@@ -35,6 +36,7 @@ public final class TopologyCache implements Closeable {
 
   private final @Nullable Journal journal;
   private final List<TopologyChange> found;
+  private boolean closed;
 
   private TopologyCache(@Nullable Journal journal, List<TopologyChange> found) {
     this.journal = journal;
@@ -108,8 +110,8 @@ public final class TopologyCache implements Closeable {
   }
 
   /** Returns when the change is safe. */
-  void append(TopologyChange change) throws IOException {
-    requireNonNull(journal).append(List.of(Bytes.of(TopologyCodec.encode(change).toByteArray())));
+  synchronized void append(TopologyChange change) throws IOException {
+    openJournal().append(List.of(Bytes.of(TopologyCodec.encode(change).toByteArray())));
   }
 
   boolean wantsSnapshot() {
@@ -117,11 +119,17 @@ public final class TopologyCache implements Closeable {
   }
 
   /** Returns when the snapshot has taken the place of all before it. */
-  void replace(TopologyChange snapshot) throws IOException {
+  synchronized void replace(TopologyChange snapshot) throws IOException {
     List<TopologyUpdate> records = chunks(snapshot);
     // The messages share the attachments' bytes with the topology, and are serialized one at a time.
-    requireNonNull(journal)
-        .compact(() -> records.stream().map(update -> Bytes.of(update.toByteArray())).iterator());
+    openJournal().compact(() -> records.stream().map(update -> Bytes.of(update.toByteArray())).iterator());
+  }
+
+  private Journal openJournal() throws IOException {
+    if (closed) {
+      throw new IOException("the node is stopping");
+    }
+    return requireNonNull(journal);
   }
 
   /** Splits a snapshot into updates of bounded size. Only the last is complete. */
@@ -148,7 +156,8 @@ public final class TopologyCache implements Closeable {
   }
 
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
+    closed = true;
     if (journal != null) {
       journal.close();
     }

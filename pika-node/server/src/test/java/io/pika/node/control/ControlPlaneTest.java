@@ -332,6 +332,14 @@ class ControlPlaneTest {
   }
 
   @Test
+  void aClosedCacheWritesNothingMore() throws Exception {
+    TopologyCache cache = TopologyCache.open(directory.resolve("topology"));
+    TopologyChange snapshot = new TopologyKeeper(topology, cache).snapshot();
+    cache.close();
+    assertThatThrownBy(() -> cache.replace(snapshot)).hasMessage("the node is stopping");
+  }
+
+  @Test
   void aDamagedCopyOfTheTopologyIsPutAsideAndAskedForAgain() throws Exception {
     control().start(false);
     awaitOnDisk(1);
