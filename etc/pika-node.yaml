@@ -106,7 +106,7 @@
 #proto-max-bulk-len: 512mb                       # longest argument (changeable)
 #client-query-buffer-limit: 1gb                  # pending requests per client (changeable)
 #client-output-buffer-limit: normal 1gb 256mb 60 pubsub 32mb 8mb 60  # unread replies and messages (changeable)
-#maxmemory-clients: 0                            # pending requests of all clients; 0: half of direct memory (changeable)
+#maxmemory-clients: 0                            # requests and replies of all tenants; 0: half of direct memory (changeable)
 #long-reply-bytes: 1mb                           # larger replies are streamed (changeable)
 #long-reply-timeout: 60s                         # close a client that stops reading a streamed reply (changeable)
 #request-timeout: 5s                             # how long a command waits for another node

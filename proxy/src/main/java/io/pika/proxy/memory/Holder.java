@@ -23,6 +23,11 @@ public interface Holder {
   /** What {@link #evict} would free. A holder with 0 is never evicted. */
   long evictableBytes();
 
+  /** Of those bytes, the largest single request or reply. */
+  default long largestItemBytes() {
+    return evictableBytes();
+  }
+
   /** For how long its client has neither sent nor read anything of those bytes. */
   long stalledMs();
 

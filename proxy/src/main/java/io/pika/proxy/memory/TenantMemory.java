@@ -263,7 +263,7 @@ public final class TenantMemory {
   /** Call it about once a second. */
   public void evictStalled() {
     if (anyWaiting || isExhausted()) {
-      evict(Victims.stalled(limitBytes / MINIMUM_DIVISOR, snapshot()));
+      evict(Victims.stalled(limitBytes / MINIMUM_DIVISOR, limitBytes / 4, snapshot()));
     }
   }
 

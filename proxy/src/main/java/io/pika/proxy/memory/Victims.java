@@ -14,7 +14,7 @@ final class Victims {
 
   private Victims() {}
 
-  /** The largest holders of the largest tenants. The budget may be exceeded by one holder, so that one value can be as large as memory allows. */
+  /** The largest holders of the largest tenants. The budget may be exceeded by one item, so that one value can be as large as memory allows. */
   static List<Charge> beyond(long limitBytes, long usedBytes, List<Sized<List<Charge>>> tenants) {
     PriorityQueue<Sized<Deque<Sized<Charge>>>> largestFirst = new PriorityQueue<>(
         (a, b) -> Long.compare(b.bytes, a.bytes));
@@ -24,7 +24,7 @@ final class Victims {
     for (var tenant = largestFirst.poll(); tenant != null; tenant = largestFirst.poll()) {
       Sized<Charge> victim = tenant.item.poll();
       // A tenant whose memory is freed by itself must not cost a smaller one its connections.
-      if (victim == null || excess <= victim.bytes) {
+      if (victim == null || excess <= Math.min(victim.bytes, victim.item.holder.largestItemBytes())) {
         break;
       }
       victims.add(victim.item);
@@ -39,12 +39,18 @@ final class Victims {
         .filter(each -> each.bytes > 0).sorted(Comparator.comparingLong(each -> -each.bytes)).toList());
   }
 
-  /** The stalled holders of the tenants that have more than the minimum. */
-  static List<Charge> stalled(long minimumBytes, List<Sized<List<Charge>>> tenants) {
-    return tenants.stream().filter(tenant -> tenant.bytes > minimumBytes)
-        .flatMap(tenant -> tenant.item.stream())
-        .filter(charge -> charge.holder.evictableBytes() > 0
-            && charge.holder.stalledMs() >= TenantMemory.STALL_MS)
-        .toList();
+  /** Of each tenant above the minimum, the largest stalled holder, and more while it would keep more than the target. */
+  static List<Charge> stalled(long minimumBytes, long targetBytes, List<Sized<List<Charge>>> tenants) {
+    List<Charge> victims = new ArrayList<>();
+    for (Sized<List<Charge>> tenant : tenants) {
+      long left = tenant.bytes;
+      for (Sized<Charge> each : tenant.bytes > minimumBytes ? evictable(tenant.item) : List.<Sized<Charge>>of()) {
+        if ((left == tenant.bytes || left > targetBytes) && each.item.holder.stalledMs() >= TenantMemory.STALL_MS) {
+          victims.add(each.item);
+          left -= each.bytes;
+        }
+      }
+    }
+    return victims;
   }
 }

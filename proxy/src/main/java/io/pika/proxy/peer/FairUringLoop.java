@@ -6,6 +6,7 @@ import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoRegistration;
+import io.netty.channel.uring.IoUringIoEvent;
 import io.netty.channel.uring.IoUringIoHandle;
 import io.netty.channel.uring.IoUringIoHandler;
 import java.util.concurrent.Executor;
@@ -66,11 +67,25 @@ final class FairUringLoop extends SleepingLoop {
   }
 
   /** A socket that tells its loop when it is through with an event: no handler is in the middle of anything then. */
-  private record Yielding(IoHandle socket, FairUringLoop loop) implements IoUringIoHandle {
+  private static final class Yielding implements IoUringIoHandle {
+    private final IoHandle socket;
+    private final FairUringLoop loop;
+    private final ResetDetector reset = new ResetDetector();
+
+    Yielding(IoHandle socket, FairUringLoop loop) {
+      this.socket = socket;
+      this.loop = loop;
+    }
+
     @Override
     public void handle(IoRegistration registration, IoEvent event) {
+      boolean isReset = event instanceof IoUringIoEvent completion
+          && reset.isLastRead(completion.opcode(), completion.res(), completion.flags());
       try {
         socket.handle(registration, event);
+        if (isReset) {
+          loop.execute(this::closeQuietly);
+        }
       } catch (OutOfMemoryError full) {
         // Netty lets it end the loop when there is no buffer for a read.
         giveUp(full);
@@ -80,6 +95,10 @@ final class FairUringLoop extends SleepingLoop {
 
     private void giveUp(OutOfMemoryError full) {
       LOG.warn("closing a connection: no memory to read from it: {}", full.getMessage());
+      closeQuietly();
+    }
+
+    private void closeQuietly() {
       try {
         socket.close();
       } catch (Exception failure) {

@@ -59,6 +59,11 @@ public final class RequestParser {
     this.limits = limits;
   }
 
+  /** The length that the unfinished request is known to have at least; 0 if it has announced nothing that is still missing. */
+  public long announcedBytes() {
+    return bulkLength < 0 ? 0 : (long) position + bulkLength + 2;
+  }
+
   /**
    * The next request; the reader index is then behind it. The caller releases it.
    *

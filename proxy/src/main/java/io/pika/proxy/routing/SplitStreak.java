@@ -107,6 +107,17 @@ public final class SplitStreak {
       }
     }
 
+    private boolean hasLongReplies() {
+      int from = 0;
+      for (int end : replyEnds) {
+        if (StreakFrame.longReply(replies, replies.readerIndex() + from, end - from).isPresent()) {
+          return true;
+        }
+        from = end;
+      }
+      return from >= MAX_COPIED_BYTES / 2;
+    }
+
     /** Where the next reply begins. */
     private int from() {
       return replies.readerIndex() + (next == 0 ? 0 : replyEnds[next - 1]);
@@ -203,6 +214,21 @@ public final class SplitStreak {
   public boolean isDeclined() {
     return parts.stream().anyMatch(part -> part.client == 0
         || (part.others.equals(LEFT) && part.replyEnds.length < part.commands));
+  }
+
+  /** Of the commands in it. */
+  public int size() {
+    return commands.length;
+  }
+
+  /** Whether a leader may have left commands because the replies of those before them were long. */
+  public boolean hasLongReplies() {
+    for (Part part : parts) {
+      if (part.client != 0 && part.hasLongReplies()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** In place of sending it. */

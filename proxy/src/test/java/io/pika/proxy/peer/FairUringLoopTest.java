@@ -106,6 +106,41 @@ class FairUringLoopTest {
     }
   }
 
+  @Test
+  void aConnectionThatIsResetWithUnreadBytesCloses() throws Exception {
+    assumeTrue(IoUring.isAvailable(), "the kernel gives this process no io_uring");
+    PeerTransport transport = PeerTransport.start(1, "reset");
+    CompletableFuture<Channel> accepted = new CompletableFuture<>();
+    try {
+      Channel server = new ServerBootstrap().group(transport.group()).channel(transport.serverSocket())
+          .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true).childHandler(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+              ((ByteBuf) message).release();
+              if (!accepted.isDone()) {
+                context.channel().config().setAutoRead(false);
+                accepted.complete(context.channel());
+              }
+            }
+
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+              context.close();
+            }
+          }).bind(InetAddress.getLoopbackAddress(), 0).sync().channel();
+      try (Socket client = new Socket(InetAddress.getLoopbackAddress(),
+          ((InetSocketAddress) server.localAddress()).getPort())) {
+        client.setSoLinger(true, 0);
+        client.getOutputStream().write(new byte[30_000]);
+        accepted.get(1, TimeUnit.MINUTES);
+      }
+
+      assertThat(accepted.join().closeFuture().await(20, TimeUnit.SECONDS)).isTrue();
+    } finally {
+      transport.group().shutdownGracefully(0, 5, TimeUnit.SECONDS).sync();
+    }
+  }
+
   /** The port of a server that gets this instead of a buffer. */
   private static int failingAtRead(PeerTransport transport, Error error) throws InterruptedException {
     ByteBufAllocator failing = new AbstractByteBufAllocator(true) {

@@ -450,7 +450,8 @@ final class Assignment implements TableRole {
   }
 
   private boolean hasOpenRequests() {
-    return parts.store().snapshots().hasOpen(writer.table()) || parts.executor().isFetching(writer.table());
+    return parts.store().snapshots().hasOpen(writer.table()) || parts.executor().isFetching(writer.table())
+        || parts.isReplying().test(writer.table());
   }
 
   private boolean isPublishing() { return parts.isPublishing().test(writer.table()); }

@@ -23,13 +23,14 @@ import java.util.function.LongSupplier;
  * @param activity by table: a count that changes with every command that should keep the table awake
  * @param idleWaits by table: see {@link io.pika.core.model.Serverless.Activation#idleWaits}
  * @param isPublishing by table: whether keyspace notifications or script messages are on their way to other nodes
+ * @param isReplying by table: whether gateways are still fetching large replies
  * @param peerConnections from other nodes to this one
  */
 public record ComputeParts(int self, Topology topology, Store store, SlotExecutor executor,
     Admission admission,
     CommitQueues commits, IntFunction<Wal> wal, TableReads.Source storage, Standbys standbys, Manager manager,
     IntToLongFunction activity,
-    IntFunction<byte[]> idleWaits, IntPredicate isPublishing, LongSupplier peerConnections,
+    IntFunction<byte[]> idleWaits, IntPredicate isPublishing, IntPredicate isReplying, LongSupplier peerConnections,
     InstantSource clock) {
   /** The manager, as a compute node sees it. */
   public interface Manager {

@@ -93,7 +93,7 @@ class ComputeNodeTest {
     standbys = new Standbys(store, storage, table -> walOf(table.id()));
     node = new ComputeNode(
         new ComputeParts(1, topology, store, executor, admission, commits, this::walOf, storage, standbys,
-            manager, table -> 0, table -> new byte[0], _ -> false, () -> 0, Clock.systemUTC()),
+            manager, table -> 0, table -> new byte[0], _ -> false, _ -> false, () -> 0, Clock.systemUTC()),
         List.of(), () -> exited.complete(true));
     node.start();
   }

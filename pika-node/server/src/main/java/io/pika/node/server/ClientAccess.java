@@ -49,7 +49,7 @@ final class ClientAccess implements MeterBinder {
       Subscriptions subscriptions, AclLog log) {
     Ticker clock = parts.nanoTime()::getAsLong;
     tables = new TableAccess(parts.topology(), users, parts.settings().get(NodeSettings.REQUIRE_PASSWORD));
-    quotas = new ConnectionQuotas(parts.topology());
+    quotas = new ConnectionQuotas(parts.topology(), () -> parts.settings().get(NodeSettings.MAXCLIENTS));
     guard = new ConnectionGuard(parts.settings(), clock);
     connections = new ClientConnections(parts.settings().get(NodeSettings.MAXCLIENTS), guard, quotas,
         parts.topology(),

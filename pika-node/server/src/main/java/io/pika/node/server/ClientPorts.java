@@ -1,6 +1,7 @@
 package io.pika.node.server;
 
 import io.netty.channel.Channel;
+import io.pika.node.engine.executor.Workers;
 import io.pika.node.gateway.region.Relays;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.ClientServer;
@@ -39,7 +40,7 @@ final class ClientPorts {
     }
   }
 
-  ClientPorts(ServerParts parts, ServerContext context, ClientAccess admission,
+  ClientPorts(ServerParts parts, ServerContext context, ClientAccess admission, Workers json,
       Function<Channel, ClientConnection> accept) {
     this.parts = parts;
     this.accept = accept;
@@ -47,9 +48,9 @@ final class ClientPorts {
         parts.settings().get(NodeSettings.TENANT_DOMAIN),
         admission.balancers);
     this.resp = new Resp(admission.relays);
-    this.http = new HttpApi(context.dispatcher()::admits, parts.topology(), context.inputBudget(),
+    this.http = new HttpApi(context.dispatcher()::admits, parts.topology(), context.memory(), json,
         parts.nanoTime());
-    this.console = new ConsoleCommands(accept, admission.login::enterForManager);
+    this.console = new ConsoleCommands(accept, admission.login::enterForManager, http);
   }
 
   InetSocketAddress listen(InetSocketAddress address, @Nullable ClientTls tls, ClientServer.Protocol protocol)

@@ -2,7 +2,6 @@ package io.pika.node.server;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.netty.channel.Channel;
-import io.netty.util.internal.PlatformDependent;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
@@ -49,7 +48,6 @@ import io.pika.node.server.connection.ClientTls;
 import io.pika.node.server.connection.Dispatcher;
 import io.pika.node.server.connection.EventLoopBatcher;
 import io.pika.node.server.connection.Observers;
-import io.pika.node.server.connection.OutputBudget;
 import io.pika.node.server.connection.ServerContext;
 import io.pika.node.server.connection.TableSwitches;
 import io.pika.node.server.connection.Transactions;
@@ -87,16 +85,17 @@ import io.pika.node.server.local.ScriptOwners;
 import io.pika.node.server.local.SlotJobs;
 import io.pika.node.server.local.TableLibraries;
 import io.pika.node.server.local.ThreadPools;
+import io.pika.node.server.peer.HeldReplies;
 import io.pika.node.server.peer.PeerRequests;
 import io.pika.node.server.replica.ReplicaServer;
 import io.pika.node.server.routing.KeyRouter;
 import io.pika.node.server.routing.WatchCommand;
 import io.pika.node.server.session.ClientPauses;
-import io.pika.node.server.socket.InputBudget;
 import io.pika.node.server.spi.ReplicaFreshness;
 import io.pika.node.server.spi.ServerParts;
 import io.pika.node.server.stats.KeyCounts;
 import io.pika.node.server.stats.LoadMeter;
+import io.pika.node.server.stats.MemoryMetrics;
 import io.pika.node.server.stats.NodeDiagnostics;
 import io.pika.node.server.stats.ScriptMetrics;
 import io.pika.node.server.stats.SlowLog;
@@ -137,6 +136,7 @@ public final class NodeServer implements AutoCloseable {
   private final ServerParts parts;
   /** Its accounts are those of {@link WorkerShares#shareOf}. */
   private final TenantMemory memory;
+  private final HeldReplies held;
   private final ThreadPools pools = new ThreadPools();
   private final Statistics statistics = new Statistics();
   private final ClientAccess admission;
@@ -182,7 +182,9 @@ public final class NodeServer implements AutoCloseable {
 
     this.meters = new Meters(parts.topology(), new Meters.Options(settings.get(NodeSettings.METERING),
         settings.get(NodeSettings.THROTTLE_MAX_DELAY)), parts.nanoTime());
-    this.memory = new TenantMemory(ServerLimits.inputLimit(settings));
+    this.memory = new TenantMemory(ServerLimits.memoryLimit(settings));
+    this.held = new HeldReplies(memory, new WorkerShares(parts.topology(), parts.self())::shareOf,
+        parts.nanoTime());
     this.pauses = new ClientPauses(parts.nanoTime());
     this.users = new TableUsers(parts.topology());
     pools.shareBy(new WorkerShares(parts.topology(), parts.self())::shareOf);
@@ -232,7 +234,7 @@ public final class NodeServer implements AutoCloseable {
     this.keyCounts = new KeyCounts(new KeyCountRequests(parts, router)::send, parts.timer());
     this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock());
     this.context = context(settings, scripts);
-    this.ports = new ClientPorts(parts, context, admission, this::accept);
+    this.ports = new ClientPorts(parts, context, admission, pools.json, this::accept);
     this.expiryWakes = new ExpiryEventWakes(parts.topology(), pubSub.subscriptions(),
         eventSettings::publishesExpiry, activator, parts.clock());
     this.load = new LoadMeter(statistics, parts.nanoTime());
@@ -243,10 +245,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   private ServerContext context(Settings settings, Scripts scripts) {
-    InputBudget budget = new InputBudget(ServerLimits.inputLimit(settings),
-        PlatformDependent.maxDirectMemory() / 8 * 5);
-    OutputBudget replies = new OutputBudget(connections::holders, () -> ServerLimits.outputLimit(settings));
-    return new ServerContext(connections, statistics, slowLog, budget, replies,
+    return new ServerContext(connections, statistics, slowLog, memory,
         pubSub.subscriptions(),
         dispatcher(scripts), new EventLoopBatcher(parts.engine(), streaks::get),
         ServerLimits.limits(settings),
@@ -408,7 +407,8 @@ public final class NodeServer implements AutoCloseable {
     return replicas
         .around(crossSlot.around(
             new PeerRequests(parts.engine(), jobs, ranges, parts.leadership(), pubSub, scripting, backing,
-                streaks::get, eventSettings::isOn, parts.random().nextLong(), activity, observers)));
+                streaks::get, eventSettings::isOn, parts.random().nextLong(), activity, observers, held,
+                table -> parts.topology().table(table) instanceof Table known && known.slots() == 1)));
   }
 
   /** Starts listening for clients. @throws IOException the address cannot be listened on */
@@ -439,6 +439,7 @@ public final class NodeServer implements AutoCloseable {
     ports.server.keepSweeping(parts.timer(), () -> {
       parts.engine().store().ifPresent(this::closeUnreadSnapshots);
       memory.evictStalled();
+      held.closeUnread(parts.settings().get(NodeSettings.LONG_REPLY_TIMEOUT).plus(LOST_PATIENCE));
       observers.tick();
       expiryWakes.tick();
     });
@@ -456,6 +457,15 @@ public final class NodeServer implements AutoCloseable {
   /** Replies that were made in pieces. */
   public long longReplies() {
     return longReplies.count();
+  }
+
+  /** Whether gateways are still fetching large replies of a table. */
+  public boolean isReplying(int table) {
+    return held.hasAny(table);
+  }
+
+  public TenantMemory memory() {
+    return memory;
   }
 
   public int self() {
@@ -515,6 +525,7 @@ public final class NodeServer implements AutoCloseable {
       evictors.forEach(evictor -> evictor.bindTo(registry));
       new ScriptMetrics(scriptCache).bindTo(registry);
       tableWide.bindTo(registry);
+      new MemoryMetrics(memory).bindTo(registry);
     };
   }
 
@@ -569,7 +580,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   public long bufferedRequestBytes() {
-    return context.inputBudget().used();
+    return connections.inputBytes();
   }
 
   /** Answers what is under way, for a bounded time, and disconnects all clients. */

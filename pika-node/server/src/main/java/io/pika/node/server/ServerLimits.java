@@ -31,17 +31,9 @@ final class ServerLimits {
         defaults.maxBackOff());
   }
 
-  static long inputLimit(Settings settings) {
+  static long memoryLimit(Settings settings) {
     long asked = settings.get(NodeSettings.MAXMEMORY_CLIENTS);
     return asked > 0 ? asked : PlatformDependent.maxDirectMemory() / 2;
-  }
-
-  /** Replies from peers keep buffers that are much longer than they are: so it is the memory in use that tells when it gets short. */
-  static long outputLimit(Settings settings) {
-    long asked = settings.get(NodeSettings.MAXMEMORY_CLIENTS);
-    long quarter = PlatformDependent.maxDirectMemory() / 4;
-    boolean isShort = PlatformDependent.usedDirectMemory() > 3 * quarter;
-    return asked > 0 ? asked : isShort ? quarter : 3 * quarter;
   }
 
   static ServerContext.Limits limits(Settings settings) {
@@ -58,7 +50,7 @@ final class ServerLimits {
     settings.onChange(NodeSettings.MAXCLIENTS, context.connections()::most);
     settings.onChange(NodeSettings.SLOWLOG_LOG_SLOWER_THAN, micros -> slowLog.threshold(micros));
     settings.onChange(NodeSettings.SLOWLOG_MAX_LEN, slowLog::maxLength);
-    settings.onChange(NodeSettings.MAXMEMORY_CLIENTS, _ -> context.inputBudget().limit(inputLimit(settings)));
+    settings.onChange(NodeSettings.MAXMEMORY_CLIENTS, _ -> context.memory().limitBytes(memoryLimit(settings)));
     settings.onChange(NodeSettings.PROTO_MAX_BULK_LEN, _ -> context.limits(limits(settings)));
     settings.onChange(NodeSettings.CLIENT_QUERY_BUFFER_LIMIT, _ -> context.limits(limits(settings)));
     settings.onChange(NodeSettings.CLIENT_OUTPUT_BUFFER_LIMIT, _ -> context.limits(limits(settings)));

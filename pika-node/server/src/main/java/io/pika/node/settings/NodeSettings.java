@@ -153,9 +153,8 @@ public final class NodeSettings {
           "a class (normal or pubsub), hard limit, soft limit and seconds, as in normal 1gb 256mb 60 pubsub 32mb 8mb 60")
       .changeable();
   public static final Setting<Long> MAXMEMORY_CLIENTS = Setting.bytes("maxmemory-clients", "0",
-      "Limit on the pending requests of all clients, and separately on their unread replies. The client whose request"
-          + " exceeds it, or that has the most unread replies, is disconnected. 0 allows half of direct memory for requests,"
-          + " and a quarter for replies once direct memory is 75% full.")
+      "Memory for the requests, replies and results of all tenants. A tenant that holds more than is still free waits, and clients"
+          + " that stall meanwhile are disconnected. 0 means half of the memory for network buffers.")
       .changeable();
   public static final Setting<Long> LONG_REPLY_BYTES = Setting.bytes("long-reply-bytes", "1mb",
       "Reply size from which HGETALL, LRANGE, SMEMBERS, ZRANGE, XRANGE and similar commands stream their reply.")

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.pika.core.bytes.Bytes;
+import io.pika.proxy.memory.SharedCharge;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
 import java.util.List;
@@ -15,9 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param kind null for a {@link #direct} message
  * @param name the channel or pattern that the subscriber has named
  * @param resp2 the encoded message; in RESP3 it is the same but for the {@link #RESP3_TYPE first byte}
+ * @param charge held by the subscribers that lag
  */
-public record Message(int table, @Nullable ChannelKind kind, Bytes name, Bytes resp2) {
+public record Message(int table, @Nullable ChannelKind kind, Bytes name, Bytes resp2, SharedCharge charge) {
   public static final byte RESP3_TYPE = '>';
+
+  public Message(int table, @Nullable ChannelKind kind, Bytes name, Bytes resp2) {
+    this(table, kind, name, resp2, new SharedCharge());
+  }
 
   static Message onChannel(int table, ChannelKind kind, Bytes channel, byte[] content) {
     return new Message(table, kind, channel,

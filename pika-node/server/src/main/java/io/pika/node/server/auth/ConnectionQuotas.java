@@ -8,6 +8,7 @@ import io.pika.node.server.session.Session;
 import io.pika.proxy.protocol.Reply;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,16 +16,23 @@ import org.jspecify.annotations.Nullable;
  * nodes are as old as the last usage report. Any thread.
  */
 public final class ConnectionQuotas {
+  /** A tenant may have this many connections for each one that is free. Alone, it thus gets 90 % of {@code maxclients}. */
+  private static final int PER_FREE_CONNECTION = 9;
+  private static final Reply.Err RESERVED = Reply.error(
+      "ERR max number of clients reached: this node's last connections are reserved for tenants that have few");
+
   private record Placement(int tenant, int table) {}
 
   private final Topology topology;
+  private final IntSupplier maxClients;
   private final Map<Session, Placement> sessions = new HashMap<>();
   private final Map<Integer, Integer> tables = new HashMap<>();
   private final Map<Integer, Integer> tenants = new HashMap<>();
   private Map<Integer, Integer> tablesElsewhere = Map.of();
   private Map<Integer, Integer> tenantsElsewhere = Map.of();
 
-  public ConnectionQuotas(Topology topology) {
+  public ConnectionQuotas(Topology topology, IntSupplier maxClients) {
+    this.maxClients = maxClients;
     this.topology = topology;
   }
 
@@ -36,6 +44,10 @@ public final class ConnectionQuotas {
         && isFull(tenant.limits(),
             tenants.getOrDefault(tenantId, 0) + tenantsElsewhere.getOrDefault(tenantId, 0))) {
       return error("tenant", tenant.limits());
+    }
+    if (tenantId != Tenant.DEFAULT_ID && (before == null || before.tenant != tenantId) && tenants
+        .getOrDefault(tenantId, 0) >= (long) PER_FREE_CONNECTION * (maxClients.getAsInt() - sessions.size())) {
+      return RESERVED;
     }
     if (table != null && (before == null || before.table != table.id())
         && isFull(table.limits(),

@@ -21,7 +21,6 @@ import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestLimits;
 import io.pika.proxy.routing.RouteErrors;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,8 +36,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
       Subscriber {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
   private static final long PAUSE_CHECK_MS = 20;
-  /** What a client may send ahead while it waits, or before it has logged in. */
-  private static final int WAITING_INPUT = 1 << 20;
 
   private final ServerContext server;
   private final long id;
@@ -49,6 +46,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   private final OutputLimiter outputWatch;
   private final MessageDelivery messages;
   private final ClientInput input;
+  private final ClientMemory memory;
   private final ClientFastPath streaks;
   private final CommandBatch batch;
   private final StatsBatch tally;
@@ -59,9 +57,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   private @Nullable Table batchTable;
   /** Until everything under way has been answered: a command that later ones must not overtake. */
   private boolean barrier;
-  /** The session's table is paused or over its rate; looked at again by a scheduled {@link #resume}. */
-  private boolean paused;
-  private boolean resumeScheduled;
+  /** While the session's table is paused or over its rate, or its tenant's memory is exhausted. */
+  final DispatchPause pause = new DispatchPause(this);
   /** There may be requests that were read and not dispatched; nothing is read meanwhile. */
   private boolean stopped;
   /** The client has closed its side: what it sent is answered, then the connection closes. */
@@ -91,7 +88,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     this.replies = new ReplyQueue(channel, session, meters.connect(session::table), this);
     this.outputWatch = new OutputLimiter(server, this, replies::isFetchHeldUp);
     this.messages = new MessageDelivery(server, this);
-    this.input = new ClientInput(server.inputBudget());
+    this.input = new ClientInput();
+    this.memory = new ClientMemory(server.memory(), this, input);
     this.streaks = new ClientFastPath(server, this, input);
     this.batch = batch;
     this.tally = server.newTally();
@@ -142,6 +140,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     if (!streaks.isDue() || !input.isSmall()) {
       account();
     }
+    if (!input.isSmall() || !memory.mayReadAhead()) {
+      updateAutoRead();
+    }
   }
 
   @Override
@@ -166,6 +167,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
+    memory.updateSoon();
     if (channel.isWritable()) {
       progressed();
       outputWatch.taken();
@@ -179,6 +181,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void drained() {
+    memory.update();
     messages.takeIfAny();
     resume();
   }
@@ -196,7 +199,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   }
 
   /** Goes on with what was left lying: room has been made, or a barrier has been passed. */
-  private void resume() {
+  void resume() {
     if (stopped && channel.isOpen()) {
       EventLoopBatcher.guarded(this, ClientConnection::takeTurn);
     }
@@ -204,6 +207,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
 
   private void takeTurn() {
     replies.beginTurn();
+    batchTable = batch.isEmpty() ? null : batchTable;
+    streaks.deferred.routeIfDue();
     if (!ending) {
       process();
     }
@@ -274,27 +279,27 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     replies.endTurn();
     // What has not been run yet needs nothing that comes later; for the next request perhaps all had to be answered.
     if (stopped && !batch.isAway()
-        && (batch.isEmpty() ? mayGoOn() : replies.hasRoomFor(batch.firstRequest()))) {
-      scheduleResume(0);
+        && (batch.isEmpty() ? mayGoOn() || streaks.deferred.isDue() : replies.hasRoomFor(batch.firstRequest()))) {
+      pause.resumeAfterMs(0);
     }
     account();
     updateAutoRead();
   }
 
   void updateAutoRead() {
-    // Who waits may go away, which only reading tells.
-    boolean waits = waiting != null || batch.isAway() || streaks.isAway();
-    boolean wanted = !inputEnded
-        && (ending || !stopped || outputWatch.isStalled() || waits && input.size() < WAITING_INPUT);
-    if (channel.config().isAutoRead() != wanted) {
-      channel.config().setAutoRead(wanted);
+    if (inputEnded || ending) {
+      memory.read(inputEnded ? Reading.NOTHING : Reading.TO_DISCARD);
+    } else if (!stopped || outputWatch.isStalled()) {
+      memory.read(stopped ? Reading.BACKLOG : Reading.REQUESTS);
+    } else {
+      memory.read(waiting != null || batch.isAway() || streaks.isAway() ? Reading.AHEAD : Reading.NOTHING);
     }
   }
 
   private boolean mayGoOn() {
-    boolean next = !paused && !streaks.isAway() && (!barrier || replies.isEmpty())
+    boolean next = !pause.isActive() && !streaks.isAway() && (!barrier || replies.isEmpty())
         && server.admitsMoreThan(replies.size());
-    return replies.hasRoom() && (ending || next);
+    return replies.hasRoom() && (ending || (next && memory.mayDispatch()));
   }
 
   /** Dispatches what has been read, until there is no whole request any more or reason to stop. */
@@ -349,15 +354,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
       }
       case WHEN_NOT_PAUSED, WHEN_ADMITTED -> {
         input.hold(request);
-        paused = true;
-        scheduleResume(next == Dispatcher.Next.WHEN_ADMITTED ? replies.meter().pauseMs() : PAUSE_CHECK_MS);
+        pause.forMs(next == Dispatcher.Next.WHEN_ADMITTED ? replies.meter().pauseMs() : PAUSE_CHECK_MS);
         yield false;
       }
       case IN_ITS_TURN -> {
         input.hold(request);
-        paused = true;
-        var _ = Objects.requireNonNull(turn).ready().thenRunAsync(() -> scheduleResume(0),
-            channel.eventLoop());
+        pause.until(Objects.requireNonNull(turn).ready());
         yield false;
       }
       case CLOSE -> {
@@ -365,18 +367,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         yield false;
       }
     };
-  }
-
-  private void scheduleResume(long delayMs) {
-    if (!resumeScheduled) {
-      resumeScheduled = true;
-      channel.eventLoop().schedule(() -> {
-        resumeScheduled = false;
-        paused = false;
-        progressed();
-        resume();
-      }, delayMs, TimeUnit.MILLISECONDS);
-    }
   }
 
   /** A place in the order of replies for a request, which it takes over. */
@@ -465,6 +455,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   private void end() {
     ending = true;
     input.drop();
+    streaks.deferred.routeAll();
   }
 
   /** Closes now; nothing more is sent. Any thread. */
@@ -485,26 +476,33 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     });
   }
 
-  /** Keeps the node's count of request bytes; a client beyond its limit, or the node's, goes. */
+  /** Charges the tenant, and disconnects a client that is beyond its own limit. */
   private void account() {
-    if (!channel.isOpen()) {
-      return;
-    }
-    boolean fits = input.account(pendingBytes + session.channels().bytes() + session.transactionBytes());
-    if (!ending && (!fits || input.accounted() > server.limits().queryBufferBytes())) {
-      refuse(fits ? ClientFailures.QUERY_BUFFER_FULL : ClientFailures.NO_MEMORY);
-    } else if (input.backlogBytes() > WAITING_INPUT && !server.dispatcher().admits(session)) {
+    input.shrink();
+    memory.update();
+    if (!ending && memory.requestBytes() > server.limits().queryBufferBytes()) {
+      refuse(ClientFailures.QUERY_BUFFER_FULL);
+    } else if (input.backlogBytes() > ClientMemory.MAX_AHEAD_BYTES && !server.dispatcher().admits(session)) {
       refuse(ClientFailures.NOT_ADMITTED);
     }
   }
 
   /** Ends the connection with an error, whatever is under way. */
-  private void refuse(String error) {
-    LOG.warn("disconnecting client {} with {} bytes of requests: {}", address(), input.accounted(), error);
+  void refuse(String error) {
+    LOG.warn("disconnecting client {} with {} bytes of requests: {}", address(), inputBytes(), error);
     server.statistics().connectionsCut.increment();
+    streaks.deferred.discard();
     end();
     batch.discard();
     replies.writeAndClose(error);
+  }
+
+  public ClientMemory memory() {
+    return memory;
+  }
+
+  long pendingBytes() {
+    return pendingBytes;
   }
 
   OutputLimiter outputWatch() {
@@ -514,7 +512,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   @Override
   public void left() {
     tally.end();
-    outputWatch.replied();
   }
 
   @Override
@@ -534,10 +531,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
       turn.end();
     }
     server.connections().remove(this);
-    messages.close();
+    memory.close();
+    messages.release();
+    streaks.deferred.discard();
     batch.discard();
     session.unsubscribeAll(server.subscriptions(), this);
-    input.close();
+    input.drop();
     replies.close();
   }
 
@@ -585,7 +584,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
 
   /** Bytes of requests, read and not answered. */
   public long inputBytes() {
-    return input.accounted();
+    return memory.requestBytes();
   }
 
   /** Bytes of replies and messages that the client has not taken. */

@@ -13,7 +13,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The clients that are connected to this node. Any thread. */
@@ -97,8 +96,9 @@ public final class ClientConnections {
     return byId.values();
   }
 
-  public Stream<OutputBudget.Holder> holders() {
-    return byId.values().stream().map(ClientConnection::outputWatch);
+  /** Bytes of requests that were read and not answered. */
+  public long inputBytes() {
+    return byId.values().stream().mapToLong(ClientConnection::inputBytes).sum();
   }
 
   /** The scopes that clients are in. */

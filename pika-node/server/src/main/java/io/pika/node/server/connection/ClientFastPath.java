@@ -43,8 +43,10 @@ final class ClientFastPath implements FastPathBatch.Waiter {
   private final ClientConnection connection;
   private final ClientInput input;
   private final IntFunction<ByteBuf> buffers = this::buffer;
+  final DeferredRequests deferred;
   private boolean isDue;
   private boolean isAway;
+  private int commandsAway;
   /** The next one has waited for the disk, and does not again. */
   private boolean hasWaited;
   private int leftAlone;
@@ -60,6 +62,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     this.server = server;
     this.connection = connection;
     this.input = input;
+    this.deferred = new DeferredRequests(server.dispatcher(), connection);
   }
 
   /** Nothing of the connection is under way, and it has read. Whether that is left for {@link #add}. */
@@ -91,7 +94,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     ByteBuf unread = input.unread();
     ReplyQueue replies = connection.replies();
     if (leftAlone > 0 || !unread.isReadable() || input.isHolding() || session.readsCopies()
-        || !isServerless()) {
+        || !isServerless() || !connection.memory().hasRoom()) {
       return false;
     }
     boolean isIdle = replies.isEmpty() || (!replies.isBehindBarrier() && replies.isAllAnswered());
@@ -124,7 +127,12 @@ final class ClientFastPath implements FastPathBatch.Waiter {
 
   /** Whether a streak is at other nodes, or waits for the disk. What is left undone must not be overtaken. */
   boolean isAway() {
-    return isAway;
+    return isAway || !deferred.isEmpty();
+  }
+
+  /** Of the streak that is at other nodes. */
+  int commandsAway() {
+    return commandsAway;
   }
 
   /** What is there is dispatched. */
@@ -141,7 +149,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
   void add(EventLoopFastPath loop) {
     Session session = connection.session();
     Table table = isDue && !isAway && !isServerless() && connection.replies().hasRoom()
-        && connection.batch().waiting().hasRoom()
+        && connection.batch().waiting().hasRoom() && connection.memory().hasRoom()
             ? server.dispatcher().tableOfStreaks(session, input.unread())
             : null;
     if (table == null || !meter().beginBatch(input.unread().readableBytes())) {
@@ -187,6 +195,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
 
   private void send(Table table, SplitStreak streak, EventLoopFastPath loop) {
     isAway = true;
+    commandsAway = streak.size();
     leftAlone = 0;
     int protocol = connection.session().protocol();
     Away away = new Away(streak, input.take(streak.requestBytes()), connection.expectReply(ALL));
@@ -301,6 +310,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     private final ByteBuf requests;
     /** Keeps the connection from ending meanwhile, and is that of the first replies. */
     private final PendingReply first;
+    private int answered;
 
     Away(SplitStreak streak, ByteBuf requests, PendingReply first) {
       this.streak = streak;
@@ -320,6 +330,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     }
 
     private void gather() {
+      commandsAway = 0;
       try {
         streak.gather(connection.channel().alloc(), this);
       } catch (OutOfMemoryError full) {
@@ -339,6 +350,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     @Override
     public void ran(int from, int to, Command[] commands, ByteBuf replies) {
       connection.session().ran(commands[commands.length - 1], null);
+      answered += commands.length;
       count(commands, requests.slice(from, to - from), first);
       meter().endBatch(streak.requestUnits(), replies.readableBytes());
       (from == 0 ? first : connection.expectReply(ALL)).endsBatchWith(streak.lastRequestUnits())
@@ -349,6 +361,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     public void failed(int from, int to, Reply reply) {
       Request request = parse(requests.slice(from, to - from));
       connection.session().ran(Objects.requireNonNull(request.command()), request.subCommand());
+      answered++;
       connection.expectReply(request).prepaid(meter().prepay(request)).complete(reply);
     }
 
@@ -356,8 +369,12 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     public void left(int from, int to) {
       leftAlone = streak.isDeclined() ? READS_LEFT_ALONE : 0;
       Request request = parse(requests.slice(from, to - from));
-      server.dispatcher().runNow(connection, request,
-          connection.expectReply(request).prepaid(meter().prepay(request)));
+      PendingReply place = connection.expectReply(request).prepaid(meter().prepay(request));
+      if (!deferred.isEmpty() || streak.hasLongReplies()) {
+        deferred.add(place, answered);
+      } else {
+        server.dispatcher().runNow(connection, request, place);
+      }
     }
   }
 }

@@ -3,7 +3,7 @@ package io.pika.node.server.connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.pika.node.server.socket.InputBudget;
+import io.pika.node.server.socket.ReadBuffers;
 import io.pika.proxy.protocol.ProtocolException;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestCumulator;
@@ -22,13 +22,6 @@ final class ClientInput {
   private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
   /** A request that was read and cannot be dispatched yet. */
   private @Nullable Request held;
-  private final InputBudget budget;
-  /** What is counted there. Read by any thread. */
-  private volatile long accounted;
-
-  ClientInput(InputBudget budget) {
-    this.budget = budget;
-  }
 
   /** @throws OutOfMemoryError Netty's own bound of memory outside the heap is reached */
   void add(ByteBufAllocator allocator, ByteBuf read) {
@@ -109,45 +102,36 @@ final class ClientInput {
 
   /** Whether it is so little that every client may hold it. */
   boolean isSmall() {
-    return bytes.readableBytes() <= InputBudget.SMALL_BYTES;
+    return bytes.readableBytes() <= ReadBuffers.MAX_BYTES;
   }
 
-  /**
-   * Counts it in the node's budget. False: see {@link InputBudget#change}.
-   *
-   * @param others bytes of the client's requests that are kept elsewhere
-   */
-  boolean account(long others) {
-    shrink();
-    long before = accounted;
-    // All that was reserved, which the allocator rounds up to a power of two; unless it is a buffer that everybody may have.
-    long reserved = (long) bytes.writerIndex() + bytes.maxFastWritableBytes();
-    long now = others + backlogBytes()
-        + (reserved > InputBudget.TINY_BYTES ? reserved : bytes.readableBytes());
-    if (now == before) {
-      return true;
-    }
-    accounted = now;
-    return budget.change(before, now, others + size());
+  /** The memory that it takes: all that is allocated, unless that is a buffer that everybody may have. */
+  long allocatedBytes() {
+    long allocated = (long) bytes.writerIndex() + bytes.maxFastWritableBytes();
+    return backlogBytes() + (allocated > ReadBuffers.TINY_BYTES ? allocated : bytes.readableBytes());
+  }
+
+  /** The capacity in which the unfinished request can take what it has announced, and one more read; 0 if the buffer has that. */
+  long neededCapacity() {
+    long missing = Math.max(0, parser.announcedBytes() - bytes.readableBytes()) + ReadBuffers.MAX_BYTES;
+    boolean fits = bytes.refCnt() == 1 && bytes.readerIndex() == 0 && bytes.maxFastWritableBytes() >= missing;
+    return fits ? 0 : bytes.readableBytes() + missing;
+  }
+
+  /** Moves what is unread to a new buffer. */
+  void resize(ByteBufAllocator allocator, int capacity) {
+    ByteBuf old = bytes;
+    bytes = allocator.directBuffer(capacity).writeBytes(old);
+    old.release();
   }
 
   /** What came behind a long request does not keep that one's memory. */
-  private void shrink() {
-    if (bytes.capacity() > 2 * InputBudget.SMALL_BYTES && isSmall()) {
+  void shrink() {
+    if (bytes.capacity() > 2 * ReadBuffers.MAX_BYTES && isSmall() && bytes.readerIndex() > 0) {
       ByteBuf large = bytes;
       bytes = large.isReadable() ? large.copy() : Unpooled.EMPTY_BUFFER;
       large.release();
     }
-  }
-
-  long accounted() {
-    return accounted;
-  }
-
-  /** The client is gone. */
-  void close() {
-    drop();
-    account(0);
   }
 
   void moveTo(ByteBuf target) {

@@ -102,7 +102,7 @@ public final class ClientServer {
       client.session().address(address);
     }
     if (tls != null) {
-      tls.add(channel, context.inputBudget());
+      tls.add(channel, client.memory()::holdsTls);
       ClientTls.findTenant(channel, tenantDomain, client.session());
     }
     protocol.addHandlers(client);
@@ -159,8 +159,11 @@ public final class ClientServer {
       if (idleNanos > 0 && !listens && now - each.lastActiveNanos() > idleNanos
           && !Splice.isJoined(each.channel())) {
         each.cut();
-      } else if (each.outputBytes() > 0) {
-        each.channel().eventLoop().execute(each.outputWatch()::check);
+      } else if (each.outputBytes() > 0 || each.memory().isCharged()) {
+        each.channel().eventLoop().execute(() -> {
+          each.memory().tick(now);
+          each.outputWatch().check();
+        });
       }
     }
   }

@@ -8,21 +8,16 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.pika.core.tls.ServerIdentity;
-import io.pika.node.server.session.Addresses;
 import io.pika.node.server.session.Session;
-import io.pika.node.server.socket.InputBudget;
 import java.io.IOException;
 import java.util.Locale;
+import java.util.function.LongConsumer;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Encrypts connections of clients, in front of {@link ClientConnection}, which does not know of it. */
 public final class ClientTls {
-  private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
-
   private final SslContext context;
 
   /** An IOException says what is wrong with the identity. */
@@ -32,9 +27,9 @@ public final class ClientTls {
         .build();
   }
 
-  /** @param budget counts what is held of records that have not come whole */
-  void add(Channel channel, InputBudget budget) {
-    channel.pipeline().addLast(new CountedHandler(context.newEngine(channel.alloc()), budget));
+  /** The consumer is told how much is held of records that have not come whole. */
+  void add(Channel channel, LongConsumer heldBytes) {
+    channel.pipeline().addLast(new CountedHandler(context.newEngine(channel.alloc()), heldBytes));
   }
 
   /** Confines the session to a tenant if the client asks for the server name {@code <tenant>.<domain>}. */
@@ -59,37 +54,18 @@ public final class ClientTls {
 
   /** The beginning of a record keeps the whole buffer of its read, for as long as the client likes. */
   private static final class CountedHandler extends SslHandler {
-    private final InputBudget budget;
-    private long counted;
+    private final LongConsumer heldBytes;
 
-    CountedHandler(SSLEngine engine, InputBudget budget) {
+    CountedHandler(SSLEngine engine, LongConsumer heldBytes) {
       super(engine);
-      this.budget = budget;
+      this.heldBytes = heldBytes;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object read) throws Exception {
       super.channelRead(context, read);
       ByteBuf held = internalBuffer();
-      if (!context.isRemoved() && !count(held.isReadable() ? held.capacity() : 0, held.readableBytes())) {
-        LOG.warn(
-            "disconnecting client {}: an incomplete TLS record holds {} bytes, and maxmemory-clients is"
-                + " reached",
-            Addresses.text(context.channel().remoteAddress()), counted);
-        context.close();
-      }
-    }
-
-    @Override
-    public void handlerRemoved0(ChannelHandlerContext context) throws Exception {
-      count(0, 0);
-      super.handlerRemoved0(context);
-    }
-
-    private boolean count(long bytes, long filled) {
-      long before = counted;
-      counted = bytes;
-      return bytes == before || budget.change(before, bytes, filled);
+      heldBytes.accept(!context.isRemoved() && held.isReadable() ? held.capacity() : 0);
     }
   }
 }

@@ -8,11 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Cuts a client that does not fetch what it has asked for. On the connection's event loop, but for what the {@link OutputBudget} asks. */
-final class OutputLimiter implements OutputBudget.Holder {
+/** Cuts a client that does not fetch what it has asked for. On the connection's event loop. */
+final class OutputLimiter {
   private static final Logger LOG = LoggerFactory.getLogger(OutputLimiter.class);
-  /** Less is not worth telling the budget of. */
-  private static final long STEP_BYTES = 256 << 10;
   /** A client that reads while it writes makes room sooner than this, and stays under backpressure. */
   private static final long STALL_MS = 100;
 
@@ -23,9 +21,6 @@ final class OutputLimiter implements OutputBudget.Holder {
   private long overSoftSince;
   /** Since when the client has taken nothing more of a long reply; 0: it has just done so, or there is none. */
   private long heldUpSince;
-  /** What the budget has been told of, as far as it is still held. */
-  private long toldBytes;
-  private volatile boolean isEvicted;
   private @Nullable Future<?> stallTimer;
   private boolean stalled;
 
@@ -40,7 +35,6 @@ final class OutputLimiter implements OutputBudget.Holder {
   void taken() {
     overSoftSince = 0;
     heldUpSince = 0;
-    toldBytes = 0;
     stalled = false;
     if (stallTimer != null) {
       stallTimer.cancel(false);
@@ -58,34 +52,12 @@ final class OutputLimiter implements OutputBudget.Holder {
     client.updateAutoRead();
   }
 
-  /** Replies may have come. A hot path. */
-  void replied() {
-    long bytes = heldBytes();
-    if (bytes - toldBytes >= STEP_BYTES) {
-      server.outputBudget().grown(bytes - toldBytes);
-      toldBytes = bytes;
-    } else if (bytes < toldBytes) {
-      toldBytes = bytes;
-    }
-  }
-
-  @Override
-  public long heldBytes() {
-    return isEvicted ? 0 : client.replies().unsentBytes() + client.replies().waitingBytes();
-  }
-
-  @Override
-  public long longestBytes() {
-    return client.replies().longestBytes();
-  }
-
-  @Override
-  public void evict() {
+  /** Any thread. */
+  void evict() {
     LOG.warn(
-        "disconnecting client {}: it has {} bytes of unread replies, and the node's reply memory is full;"
+        "disconnecting client {}: it has {} bytes of unread replies, and its tenant's memory is full;"
             + " read replies sooner, request less at a time, or give the node more memory",
-        client.address(), heldBytes());
-    isEvicted = true;
+        client.address(), client.outputBytes());
     server.statistics().connectionsCut.increment();
     client.cut();
     // The connection ends behind all that its loop has to do, and hundreds of others may fill the heap until then.

@@ -87,6 +87,8 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   final TransactionWindow window = new TransactionWindow();
   /** The first of the replies, on its way in pieces; null: it is not. */
   private @Nullable LongReplyFetch fetch;
+  /** What is left of a long message whose beginning has been written; null: there is none. Nothing else is written meanwhile. */
+  private @Nullable ByteBuf messageRest;
 
   ReplyQueue(Channel channel, Session session, ConnectionMeter meter, Owner owner) {
     this.meter = meter;
@@ -106,12 +108,17 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   }
 
   boolean hasRoom() {
-    return heldBytes() < MAX_HELD_BYTES && channel.isWritable();
+    return heldBytes() < MAX_HELD_BYTES && channel.isWritable() && messageRest == null;
   }
 
   /** Replies that are held do not stand in the way of the one that they wait for. @param request see {@link #newestRequest} */
   boolean hasRoomFor(long request) {
     return hasRoom() || request <= added - pending.size() + 1 && channel.isWritable();
+  }
+
+  /** Whether all replies before this one have left. */
+  boolean isNext(PendingReply place) {
+    return pending.peek() == place;
   }
 
   int size() {
@@ -241,40 +248,59 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
 
   /**
    * Messages go out behind the replies that are ready, before those that are still to come, and no faster than the
-   * client takes them.
+   * client takes them. Returns whether it has stopped because it has written about maxBytes.
    */
-  void write(MessageQueue messages) {
+  boolean write(MessageQueue messages, long maxBytes) {
     drain();
-    boolean written = false;
-    while (!closed && fetch == null && channel.isWritable()) {
+    long written = 0;
+    while (!closed && fetch == null && channel.isWritable() && written < maxBytes) {
+      if (messageRest != null) {
+        written += writeSliceOf(messageRest);
+        continue;
+      }
       Message message = messages.next(session);
       if (message == null) {
         break;
       }
-      write(message);
-      written = true;
+      written += write(message, CHUNK_BYTES);
     }
-    if (written) {
-      writeOut();
-      meter.flush();
-      channel.flush();
+    if (written > 0) {
+      isFlushDue = true;
+      drain();
     }
+    return written >= maxBytes;
   }
 
-  private void write(Message message) {
+  boolean isWithinMessage() { return messageRest != null; }
+
+  /** The socket copies what it is given, so a long message goes in slices: its subscribers share it until they take it. */
+  private int writeSliceOf(ByteBuf rest) {
+    int bytes = Math.min(CHUNK_BYTES, rest.readableBytes());
+    channel.write(rest.readRetainedSlice(bytes), channel.voidPromise());
+    if (!rest.isReadable()) {
+      messageRest = null;
+      isFlushDue = true;
+      drain();
+    }
+    return bytes;
+  }
+
+  /** Returns how many bytes it has written. Of a message of slicedBytes or more, that is only the first. */
+  private int write(Message message, int slicedBytes) {
     byte[] encoded = message.resp2().array();
     meter.pushed(encoded.length);
     out = out == null ? channel.alloc().directBuffer(FIRST_BYTES) : out;
     out.writeByte(session.protocol() == 3 && message.kind() != null ? Message.RESP3_TYPE : encoded[0]);
-    if (encoded.length < CHUNK_BYTES) {
-      out.writeBytes(encoded, 1, encoded.length - 1);
-      if (out.readableBytes() >= CHUNK_BYTES) {
-        writeOut();
-      }
-    } else {
+    if (encoded.length >= slicedBytes) {
       writeOut();
-      channel.write(Unpooled.wrappedBuffer(encoded, 1, encoded.length - 1), channel.voidPromise());
+      messageRest = Unpooled.wrappedBuffer(encoded, 1, encoded.length - 1);
+      return 1;
     }
+    out.writeBytes(encoded, 1, encoded.length - 1);
+    if (out.readableBytes() >= CHUNK_BYTES) {
+      writeOut();
+    }
+    return encoded.length;
   }
 
   private void drainLater() {
@@ -306,7 +332,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
     settled = 0;
     for (PendingReply first = pending.peek(); first != null; first = pending.peek()) {
       Reply reply = first.reply();
-      if (reply == null || !hasBeenFetched(first, reply)) {
+      if (reply == null || (messageRest != null && !closed) || !hasBeenFetched(first, reply)) {
         break;
       }
       pending.remove();
@@ -327,16 +353,16 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
     }
     if (closed) {
       dropBehindFirst();
-    } else if (tracked != null && fetch == null && channel.isWritable()) {
+    } else if (tracked != null && fetch == null && messageRest == null && channel.isWritable()) {
       for (Message push : tracked.pushesAfter(added - pending.size())) {
-        write(push);
+        write(push, Integer.MAX_VALUE);
         written = true;
       }
     }
     owner.left();
     meter.flush();
     writeOut();
-    if (closeAfterLast && pending.isEmpty() && !closed) {
+    if (closeAfterLast && pending.isEmpty() && messageRest == null && !closed) {
       closed = true;
       channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     } else if (written) {
@@ -499,7 +525,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
 
   /** Sends an error past all replies that are expected, and closes the connection. */
   void writeAndClose(String error) {
-    if (fetch != null) {
+    if (fetch != null || messageRest != null) {
       // The client would take the error for an item of the long reply.
       ClientTls.closeNow(channel);
       return;
@@ -515,6 +541,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   /** The connection is gone: replies that are there are let go; those that come later are too, when they come. */
   void close() {
     closed = true;
+    messageRest = null;
     if (fetch != null) {
       fetch.giveUp();
     }

@@ -2,11 +2,11 @@ package io.pika.node.server.connection;
 
 import io.pika.core.time.TimeoutClock;
 import io.pika.node.notification.pubsub.Subscriptions;
-import io.pika.node.server.socket.InputBudget;
 import io.pika.node.server.stats.SlowLog;
 import io.pika.node.server.stats.Statistics;
 import io.pika.node.server.stats.StatsBatch;
 import io.pika.node.settings.OutputLimit;
+import io.pika.proxy.memory.TenantMemory;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Flag;
@@ -27,8 +27,7 @@ public final class ServerContext {
   private final ClientConnections connections;
   private final Statistics statistics;
   private final SlowLog slowLog;
-  private final InputBudget inputBudget;
-  private final OutputBudget outputBudget;
+  private final TenantMemory memory;
   private final Subscriptions subscriptions;
   private final Dispatcher dispatcher;
   private final EventLoopBatcher turns;
@@ -50,14 +49,13 @@ public final class ServerContext {
       OutputLimit messages, int idleSeconds, Duration longReply) {}
 
   public ServerContext(ClientConnections connections, Statistics statistics, SlowLog slowLog,
-      InputBudget inputBudget, OutputBudget outputBudget, Subscriptions subscriptions,
+      TenantMemory memory, Subscriptions subscriptions,
       Dispatcher dispatcher, EventLoopBatcher turns, Limits limits, Clock clock, LongSupplier nanoTime,
       PeerTimer timer) {
     this.connections = connections;
     this.statistics = statistics;
     this.slowLog = slowLog;
-    this.inputBudget = inputBudget;
-    this.outputBudget = outputBudget;
+    this.memory = memory;
     this.subscriptions = subscriptions;
     this.dispatcher = dispatcher;
     this.turns = turns;
@@ -122,12 +120,8 @@ public final class ServerContext {
     return statistics;
   }
 
-  public InputBudget inputBudget() {
-    return inputBudget;
-  }
-
-  OutputBudget outputBudget() {
-    return outputBudget;
+  public TenantMemory memory() {
+    return memory;
   }
 
   Subscriptions subscriptions() {

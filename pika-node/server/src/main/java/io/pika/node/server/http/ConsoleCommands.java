@@ -46,11 +46,13 @@ public final class ConsoleCommands implements AutoCloseable {
 
   private final Function<Channel, ClientConnection> connections;
   private final Entry entry;
+  private final HttpApi api;
   /** Its thread starts with the first batch. */
   private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1,
       new DefaultThreadFactory("console-commands", true), LocalIoHandler.newFactory());
 
-  public ConsoleCommands(Function<Channel, ClientConnection> connections, Entry entry) {
+  public ConsoleCommands(Function<Channel, ClientConnection> connections, Entry entry, HttpApi api) {
+    this.api = api;
     this.connections = connections;
     this.entry = entry;
   }
@@ -87,12 +89,14 @@ public final class ConsoleCommands implements AutoCloseable {
     private final CommandsOrder order;
     private final ClientConnection connection;
     private final CompletableFuture<CommandsAnswer> answer;
+    private final HttpMemory memory;
     private @Nullable RespClient client;
 
     Caller(CommandsOrder order, ClientConnection connection, CompletableFuture<CommandsAnswer> answer) {
       this.order = order;
       this.connection = connection;
       this.answer = answer;
+      this.memory = api.memoryOf(connection, connection::cut);
     }
 
     @Override
@@ -117,9 +121,9 @@ public final class ConsoleCommands implements AutoCloseable {
             ? StatelessCommands::refusalOfQuery
             : StatelessCommands::refusal;
         if (order.getAsOf().isEmpty()) {
-          batch.run(resp, check, this::finish);
+          batch.encode(check).run(resp, this::finish);
         } else {
-          batch.runAsOf(order.getAsOf(), resp, check, this::finish);
+          batch.encode(check).runAsOf(order.getAsOf(), resp, this::finish);
         }
       }
     }
@@ -144,10 +148,11 @@ public final class ConsoleCommands implements AutoCloseable {
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
       ByteBuf bytes = (ByteBuf) message;
       try {
-        if (client != null && client.heldBytes() + bytes.readableBytes() > MAX_RESPONSE_BYTES) {
+        if (client != null && Math.max(client.replyBytes(), client.heldBytes() + bytes.readableBytes()) > MAX_RESPONSE_BYTES) {
           refuseReply(JsonReplies.tooLarge(MAX_RESPONSE_BYTES));
           context.executor().execute(connection::cut);
         } else if (client != null && !answer.isDone()) {
+          memory.holds(HttpMemory.PER_REPLY_BYTE * (client.heldBytes() + bytes.readableBytes()));
           client.received(bytes);
         }
       } finally {
@@ -159,6 +164,7 @@ public final class ConsoleCommands implements AutoCloseable {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
       answer.complete(failure("ERR the gateway closed the session; the commands may have run"));
+      memory.release();
       context.fireChannelInactive();
     }
   }

@@ -37,7 +37,7 @@ final class Exchange {
   private final HttpRequest head;
   private final Target target;
   private final Format format;
-  private final ByteBuf body = Unpooled.buffer(0, MAX_BODY_BYTES);
+  private ByteBuf body = Unpooled.buffer(0, MAX_BODY_BYTES);
 
   Exchange(HttpRequest head) throws HttpError {
     if (!METHODS.contains(head.method())) {
@@ -122,24 +122,40 @@ final class Exchange {
     return body.readableBytes();
   }
 
+  /** For a chunked body, the most that it may have. */
+  int expectedBodyBytes() {
+    return (int) HttpUtil.getContentLength(head, (long) MAX_BODY_BYTES);
+  }
+
+  void allocateBody() {
+    if (HttpUtil.isContentLengthSet(head) && expectedBodyBytes() > body.capacity()) {
+      body.capacity(expectedBodyBytes());
+    }
+  }
+
   private byte[] body() {
     return ByteBufUtil.getBytes(body, 0, body.readableBytes(), false);
   }
 
-  /** Equal for a request that is sent again. */
-  Bytes fingerprint() {
-    return IdempotentResults.digest(head.uri().getBytes(StandardCharsets.ISO_8859_1), body(),
-        (format.name() + asOf()).getBytes(StandardCharsets.US_ASCII));
-  }
+  /** Its fingerprint is equal for a request that is sent again, and empty without an idempotency key. */
+  record Parsed(EncodedBatch batch, Bytes fingerprint) {}
 
-  Batch batch() throws HttpError {
-    Batch batch = target.batch(body());
+  /** Parses the body and frees it. Any thread. */
+  Parsed parse() throws HttpError {
+    byte[] bytes = body();
+    body = Unpooled.EMPTY_BUFFER;
+    Batch batch = target.batch(bytes);
     if (format == Format.RESP2 && batch.kind() == Batch.Kind.TRANSACTION) {
       throw HttpError.badRequest("/multi-exec answers only in JSON");
     }
-    return batch;
+    Bytes fingerprint = idempotencyKey() == null
+        ? Bytes.EMPTY
+        : IdempotentResults.digest(head.uri().getBytes(StandardCharsets.ISO_8859_1), bytes,
+            (format.name() + asOf()).getBytes(StandardCharsets.US_ASCII));
+    return new Parsed(batch.encode(StatelessCommands::refusal), fingerprint);
   }
 
+  /** Any thread. */
   Response response(Batch.Replies replies) {
     HttpResponseStatus status = replies.isFailure() ? HttpResponseStatus.BAD_REQUEST : HttpResponseStatus.OK;
     if (format == Format.RESP2) {

@@ -9,10 +9,11 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.pika.core.topology.Topology;
+import io.pika.node.engine.executor.Workers;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.ClientServer;
 import io.pika.node.server.session.Session;
-import io.pika.node.server.socket.InputBudget;
+import io.pika.proxy.memory.TenantMemory;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -25,7 +26,8 @@ public final class HttpApi implements ClientServer.Protocol, MeterBinder {
 
   private final Predicate<Session> admits;
   private final Topology topology;
-  private final InputBudget budget;
+  private final TenantMemory memory;
+  private final Workers workers;
   private final LongSupplier nanoTime;
   private final IdempotentResults results;
   /** By the first digit of the status. */
@@ -35,16 +37,19 @@ public final class HttpApi implements ClientServer.Protocol, MeterBinder {
   private final LongAdder connections = new LongAdder();
 
   /** @param admits whether a session may still use its table */
-  public HttpApi(Predicate<Session> admits, Topology topology, InputBudget budget, LongSupplier nanoTime) {
+  public HttpApi(Predicate<Session> admits, Topology topology, TenantMemory memory, Workers workers,
+      LongSupplier nanoTime) {
     this.admits = admits;
     this.topology = topology;
-    this.budget = budget;
+    this.memory = memory;
+    this.workers = workers;
     this.nanoTime = nanoTime;
     this.results = new IdempotentResults(Runtime.getRuntime().maxMemory() / HEAP_SHARE_OF_RESULTS, nanoTime);
   }
 
   @Override
   public void addHandlers(ClientConnection client) {
+    client.memory().leaveReadingToTranslator();
     HttpConnection http = new HttpConnection(this, client);
     HttpRequestDecoder decoder = new HttpRequestDecoder(new HttpDecoderConfig()
         .setMaxInitialLineLength(MAX_HEAD_PART_BYTES).setMaxHeaderSize(MAX_HEAD_PART_BYTES)
@@ -75,8 +80,12 @@ public final class HttpApi implements ClientServer.Protocol, MeterBinder {
     return topology;
   }
 
-  InputBudget budget() {
-    return budget;
+  HttpMemory memoryOf(ClientConnection connection, Runnable whenEvicted) {
+    return new HttpMemory(memory, connection, nanoTime, whenEvicted);
+  }
+
+  Workers workers() {
+    return workers;
   }
 
   long nanoTime() {

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -23,9 +24,11 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.ReferenceCountUtil;
+import io.pika.core.bytes.Bytes;
 import io.pika.node.gateway.region.Translator;
 import io.pika.node.server.connection.ClientConnection;
-import io.pika.node.server.socket.InputBudget;
+import io.pika.node.server.connection.ClientMemory;
+import io.pika.node.server.socket.ReadBuffers;
 import io.pika.proxy.protocol.Request;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,6 +43,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class HttpConnection extends ChannelDuplexHandler implements Translator {
   private static final int MAX_PIPELINED_PARTS = 512;
+  /** Replies beyond this size are reserved before more of them are fetched. */
+  private static final int UNRESERVED_REPLY_BYTES = 128 << 10;
+  /** The index of the channel's user-defined writability that stops the replies. */
+  private static final int NO_MEMORY = 1;
   private static final byte[] KEEP_ALIVE = ":\n\n".getBytes(StandardCharsets.US_ASCII);
   private static final Response INTERRUPTED = Response.error(HttpResponseStatus.SERVICE_UNAVAILABLE,
       "ERR the connection closed during the request; its commands may have run");
@@ -71,11 +78,16 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
   private boolean isLoggedIn;
   private IdempotentResults.@Nullable Claim claim;
   private boolean isLast;
-  private long countedBytes;
+  private final HttpMemory memory;
+  private final Conversions conversions;
+  private final EventEncoder events = new EventEncoder();
+  private boolean isBodyReserved;
 
   HttpConnection(HttpApi api, ClientConnection connection) {
     this.api = api;
     this.connection = connection;
+    this.memory = api.memoryOf(connection, () -> abort(outOfMemory()));
+    this.conversions = new Conversions(api.workers(), connection, memory, this::conversionFailed);
     enter(State.HEAD);
   }
 
@@ -151,6 +163,7 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
 
   private void begin(Exchange begun) throws HttpError {
     exchange = begun;
+    isBodyReserved = false;
     enter(State.BODY);
     isLoggedIn = begun.head().method().equals(HttpMethod.OPTIONS);
     if (!isLoggedIn) {
@@ -171,7 +184,7 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
       run(current);
       return;
     }
-    context.channel().config().setAutoRead(true);
+    readBody(current);
     if (HttpUtil.is100ContinueExpected(current.head())) {
       send(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
     }
@@ -179,25 +192,48 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
 
   private void append(Exchange current, HttpContent content) throws HttpError {
     current.append(content.content());
-    account(current.bodyBytes());
-    if (content instanceof LastHttpContent) {
-      enter(State.RUNNING);
-      if (isLoggedIn) {
-        run(current);
-      }
-    } else if (!isLoggedIn && current.bodyBytes() > InputBudget.SMALL_BYTES) {
-      context.channel().config().setAutoRead(false);
+    memory.holds(current.bodyBytes());
+    boolean isWhole = content instanceof LastHttpContent;
+    if (isBodyReserved) {
+      memory.awaitsBody(!isWhole);
+    }
+    if (!isWhole) {
+      readBody(current);
+      return;
+    }
+    enter(State.RUNNING);
+    if (isLoggedIn) {
+      run(current);
     }
   }
 
-  private void account(long bytes) throws HttpError {
-    long counted = bytes > InputBudget.TINY_BYTES ? bytes : 0;
-    long before = countedBytes;
-    countedBytes = counted;
-    if (counted != before && !api.budget().change(before, counted, counted)) {
-      throw new HttpError(HttpResponseStatus.SERVICE_UNAVAILABLE,
-          "ERR the gateway's memory for clients is full"
-              + (state == State.BODY ? "" : "; the commands may have run"));
+  /** A large body is read only after the login, when its tenant has the memory to parse it. */
+  private void readBody(Exchange current) {
+    if (state != State.BODY || current != exchange) {
+      return;
+    }
+    boolean isSmall = current.bodyBytes() <= ClientMemory.UNRESERVED_BYTES;
+    if (!isSmall && !isBodyReserved && isLoggedIn && memory
+        .reserve((long) HttpMemory.PER_BODY_BYTE * current.expectedBodyBytes(), () -> readBody(current))) {
+      isBodyReserved = true;
+      memory.awaitsBody(true);
+      current.allocateBody();
+      enter(State.BODY);
+    }
+    context.channel().config().setAutoRead(isSmall || isBodyReserved);
+  }
+
+  private Response outOfMemory() {
+    return Response.error(HttpResponseStatus.SERVICE_UNAVAILABLE,
+        "ERR the gateway's memory for clients is full"
+            + (state == State.BODY ? "" : "; the commands may have run"));
+  }
+
+  private void conversionFailed(Response response) {
+    if (state == State.STREAMING) {
+      closeNow();
+    } else {
+      respond(response);
     }
   }
 
@@ -208,58 +244,81 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
         respond(Response.PREFLIGHT);
       } else if (subscription != null) {
         client.call(List.of(subscription),
-            replies -> subscribed(current, replies.getFirst(), this::unrequested));
+            replies -> subscribed(current, replies.getFirst(), this::streamMessages));
       } else if (current.target().isChangeStream()) {
         ChangeStream changes = new ChangeStream(current);
         client.call(List.of(changes.firstCall()),
             replies -> subscribed(current, replies.getFirst(), reply -> stream(changes, reply)));
       } else {
-        Batch batch = current.batch();
-        if (isFirstAttempt(current)) {
-          runBatch(current, batch);
-        }
+        conversions.run(current.bodyBytes(), current::parse, parsed -> runBatch(current, parsed));
       }
     } catch (HttpError refused) {
       respond(refused.response());
     }
   }
 
-  private void runBatch(Exchange current, Batch batch) {
-    String time = current.asOf();
-    if (time == null) {
-      batch.run(client, StatelessCommands::refusal, replies -> ran(current, batch, replies));
+  private void runBatch(Exchange current, Exchange.Parsed parsed) {
+    memory.release();
+    try {
+      if (state == State.CLOSING || !isFirstAttempt(current, parsed.fingerprint())) {
+        return;
+      }
+    } catch (HttpError refused) {
+      respond(refused.response());
       return;
     }
-    batch.runAsOf(time, client, StatelessCommands::refusal,
-        replies -> client.call(List.of(Request.of("PKASOF", "NOW")), returned -> {
-          isLast |= Resp.isError(returned.getFirst());
-          ran(current, batch, replies);
-        }));
+    EncodedBatch batch = parsed.batch();
+    Batch.Kind kind = batch.kind();
+    String time = current.asOf();
+    if (time == null) {
+      batch.run(client, replies -> ran(current, kind, replies));
+      return;
+    }
+    memory.holds(batch.requests().readableBytes());
+    batch.runAsOf(time, client, replies -> client.call(List.of(Request.of("PKASOF", "NOW")), returned -> {
+      isLast |= Resp.isError(returned.getFirst());
+      ran(current, kind, replies);
+    }));
   }
 
   /** The next call waits until the client has taken these events. */
   private void stream(ChangeStream changes, byte[] reply) {
-    if (state != State.STREAMING) {
-      return;
+    boolean isError = Resp.isError(reply);
+    conversions.run(reply.length, () -> changes.events(reply), encoded -> {
+      release();
+      if (state != State.STREAMING) {
+        return;
+      }
+      context.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(encoded))).addListener(written -> {
+        if (written.isSuccess() && !isError) {
+          client.call(List.of(changes.nextCall()), replies -> stream(changes, replies.getFirst()));
+        } else {
+          context.executor().execute(this::closeNow);
+        }
+      });
+      connection.memory().update();
+    });
+  }
+
+  private void streamMessages(byte[] confirmation) {
+    writeEvents(Unpooled.wrappedBuffer(confirmation));
+    client.streamTo(this::writeEvents);
+  }
+
+  private void writeEvents(ByteBuf resp) {
+    if (state == State.STREAMING && resp.isReadable()) {
+      context.write(new DefaultHttpContent(Unpooled.wrappedBuffer(events.encode(resp))))
+          .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
-    context.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(changes.events(reply))))
-        .addListener(written -> {
-          if (written.isSuccess() && !Resp.isError(reply)) {
-            client.call(List.of(changes.nextCall()), replies -> stream(changes, replies.getFirst()));
-          } else {
-            context.executor().execute(this::closeNow);
-          }
-        });
   }
 
   /** Otherwise the request gets the response of the first attempt. */
-  private boolean isFirstAttempt(Exchange current) throws HttpError {
+  private boolean isFirstAttempt(Exchange current, Bytes fingerprint) throws HttpError {
     String key = current.idempotencyKey();
     if (key == null) {
       return true;
     }
-    IdempotentResults.Claim made = api.results().claim(login.tenant(), current.token(), key,
-        current.fingerprint());
+    IdempotentResults.Claim made = api.results().claim(login.tenant(), current.token(), key, fingerprint);
     if (made.isFirst()) {
       claim = made;
     } else {
@@ -269,11 +328,11 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
     return made.isFirst();
   }
 
-  private void ran(Exchange current, Batch batch, Batch.Replies replies) {
-    if (replies.isFailure() && batch.kind() == Batch.Kind.TRANSACTION) {
+  private void ran(Exchange current, Batch.Kind kind, Batch.Replies replies) {
+    if (replies.isFailure() && kind == Batch.Kind.TRANSACTION) {
       login.forget();
     }
-    respond(current.response(replies));
+    conversions.run(replies.bytes(), () -> current.response(replies), this::respond);
   }
 
   private void subscribed(Exchange current, byte[] confirmation, Consumer<byte[]> firstEvents) {
@@ -288,12 +347,7 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
   }
 
   private void unrequested(byte[] reply) {
-    if (state == State.STREAMING) {
-      context.write(new DefaultHttpContent(Unpooled.wrappedBuffer(Resp.event(reply))))
-          .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-    } else {
-      abort(Response.error(HttpResponseStatus.SERVICE_UNAVAILABLE, Resp.text(reply)));
-    }
+    abort(Response.error(HttpResponseStatus.SERVICE_UNAVAILABLE, Resp.text(reply)));
   }
 
   /** Takes the replies of the {@link ClientConnection}. */
@@ -302,13 +356,8 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
   public void write(ChannelHandlerContext unused, Object message, ChannelPromise promise) {
     ByteBuf bytes = (ByteBuf) message;
     try {
-      if (state != State.CLOSING) {
-        long held = client.heldBytes() + bytes.readableBytes();
-        if (held > Exchange.MAX_RESPONSE_BYTES) {
-          throw JsonReplies.tooLarge(Exchange.MAX_RESPONSE_BYTES);
-        }
-        account(held);
-        client.received(bytes);
+      if (state != State.CLOSING && bytes.isReadable()) {
+        receive(bytes);
       }
     } catch (HttpError refused) {
       abort(refused.response());
@@ -317,6 +366,38 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
     }
     if (!promise.isVoid()) {
       context.write(Unpooled.EMPTY_BUFFER, promise);
+    }
+  }
+
+  private void receive(ByteBuf bytes) throws HttpError {
+    long held = client.heldBytes() + bytes.readableBytes();
+    requireFit(held);
+    if (!client.isStreaming()) {
+      memory.holds(HttpMemory.PER_REPLY_BYTE * held);
+    }
+    client.received(bytes);
+    if (state != State.CLOSING && client.replyBytes() > UNRESERVED_REPLY_BYTES) {
+      requireFit(client.replyBytes());
+      reserveReplies();
+    }
+  }
+
+  private static void requireFit(long replyBytes) throws HttpError {
+    if (replyBytes > Exchange.MAX_RESPONSE_BYTES) {
+      throw JsonReplies.tooLarge(Exchange.MAX_RESPONSE_BYTES);
+    }
+  }
+
+  /** Without the memory, the channel is unwritable, which stops the connection's commands and long replies. */
+  private void reserveReplies() {
+    long bytes = state == State.CLOSING ? 0 : client.replyBytes();
+    boolean granted = memory.reserve(HttpMemory.PER_REPLY_BYTE * bytes, this::reserveReplies);
+    if (granted) {
+      client.makeRoom();
+    }
+    ChannelOutboundBuffer output = context.channel().unsafe().outboundBuffer();
+    if (output != null) {
+      output.setUserDefinedWritability(NO_MEMORY, granted);
     }
   }
 
@@ -335,6 +416,7 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
     if (state == State.CLOSING) {
       return;
     }
+    release();
     HttpRequest head = exchange == null ? null : exchange.head();
     // The dispatcher holds back commands while responses are unread. Preflights, refusals and replays would pile up.
     isLast |= head == null || !HttpUtil.isKeepAlive(head) || !context.channel().isWritable();
@@ -347,17 +429,22 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
     }
     boolean isRead = state == State.RUNNING && pipelined.isEmpty();
     exchange = null;
-    release();
     enter(isLast ? State.CLOSING : State.IDLE);
     api.countResponse(response.status());
     ChannelFuture written = context.writeAndFlush(encoded);
+    if (response.body().size() > ReadBuffers.TINY_BYTES) {
+      connection.memory().update();
+    }
     if (isLast) {
+      client.discard();
       // A slow client may take long over a large response.
       deadlineNanos = api.nanoTime() + State.IDLE.nanos;
       written.addListener(isRead ? ChannelFutureListener.CLOSE : _ -> enter(State.CLOSING));
       context.channel().config().setAutoRead(true);
     } else if (!pipelined.isEmpty()) {
       context.executor().execute(this::takePipelined);
+    } else {
+      context.channel().config().setAutoRead(true);
     }
   }
 
@@ -365,7 +452,9 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
     while (!pipelined.isEmpty() && state.compareTo(State.BODY) <= 0) {
       take(pipelined.remove());
     }
-    if (pipelined.isEmpty()) {
+    if (exchange != null && state == State.BODY) {
+      readBody(exchange);
+    } else if (pipelined.isEmpty()) {
       context.channel().config().setAutoRead(true);
     }
   }
@@ -378,10 +467,11 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
   }
 
   private void release() {
-    if (countedBytes > 0) {
-      api.budget().change(countedBytes, 0, 0);
-      countedBytes = 0;
+    ChannelOutboundBuffer output = context.channel().unsafe().outboundBuffer();
+    if (output != null) {
+      output.setUserDefinedWritability(NO_MEMORY, true);
     }
+    memory.release();
   }
 
   private void send(Object message) {
@@ -406,10 +496,14 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
     }
     switch (state) {
       case HEAD, BODY ->
-        abort(Response.error(HttpResponseStatus.REQUEST_TIMEOUT, "ERR the request arrived too slowly"));
+        abort(memory.isWaiting()
+            ? outOfMemory()
+            : Response.error(HttpResponseStatus.REQUEST_TIMEOUT, "ERR the request arrived too slowly"));
       case STREAMING -> {
         enter(State.STREAMING);
-        send(new DefaultHttpContent(Unpooled.wrappedBuffer(KEEP_ALIVE)));
+        if (!events.isWithinEvent()) {
+          send(new DefaultHttpContent(Unpooled.wrappedBuffer(KEEP_ALIVE)));
+        }
       }
       case IDLE, RUNNING, CLOSING -> closeNow();
     }
@@ -453,6 +547,7 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
   public void channelInactive(ChannelHandlerContext unused) {
     enter(State.CLOSING);
     settleClaim(INTERRUPTED);
+    client.discard();
     release();
     pipelined.forEach(ReferenceCountUtil::release);
     pipelined.clear();

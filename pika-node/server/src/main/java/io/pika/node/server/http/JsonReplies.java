@@ -6,7 +6,9 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.pika.core.bytes.Bytes;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -22,6 +24,8 @@ final class JsonReplies {
   private static final JsonFactory FACTORY = new JsonFactory();
   private static final List<String> CHANGE_FIELDS = List.of("cursor", "time", "key", "type", "op", "value",
       "expiresAt", "slot");
+  /** A longer string is decoded as it is written. */
+  private static final int MAX_COPIED_BYTES = 256 << 10;
   private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
 
   private final JsonGenerator json;
@@ -33,7 +37,7 @@ final class JsonReplies {
   }
 
   static Bytes of(Batch.Replies replies, boolean base64, int maxBytes) throws HttpError {
-    ByteBuf out = Unpooled.buffer(128, maxBytes);
+    ByteBuf out = Unpooled.buffer((int) Math.min(maxBytes, expectedBytes(replies, base64)), maxBytes);
     try (JsonGenerator json = generator(new ByteBufOutputStream(out))) {
       JsonReplies writer = new JsonReplies(json, base64);
       if (replies.isList()) {
@@ -49,6 +53,10 @@ final class JsonReplies {
       throw HttpError.badRequest("the commands have run, but a reply is nested too deeply for JSON");
     }
     return Bytes.of(ByteBufUtil.getBytes(out));
+  }
+
+  private static long expectedBytes(Batch.Replies replies, boolean base64) {
+    return replies.bytes() * (base64 ? 4 : 3) / 3 + 16L * replies.all().size() + 64;
   }
 
   /** One change of PKCHANGES as an object. Base64 applies to its key and value. */
@@ -122,6 +130,9 @@ final class JsonReplies {
   private void string(byte[] bytes, int offset, int length) {
     if (base64) {
       json.writeBinary(Base64Variants.MIME_NO_LINEFEEDS, bytes, offset, length);
+    } else if (length > MAX_COPIED_BYTES) {
+      json.writeString(
+          new InputStreamReader(new ByteArrayInputStream(bytes, offset, length), StandardCharsets.UTF_8), -1);
     } else {
       json.writeString(new String(bytes, offset, length, StandardCharsets.UTF_8));
     }

@@ -13,6 +13,7 @@ final class ReplySplitter {
   /** Bytes of the first reply that are known to be whole elements. */
   private int scanned;
   private long missingElements = 1;
+  private long missingBytes;
 
   void add(ByteBuf bytes) {
     held.discardReadBytes().writeBytes(bytes);
@@ -20,6 +21,28 @@ final class ReplySplitter {
 
   int size() {
     return held.readableBytes();
+  }
+
+  /** What the bulk string that is arriving has announced, and still lacks. */
+  long missingBytes() {
+    return missingBytes;
+  }
+
+  /** Grows the buffer once for those bytes. */
+  void makeRoom() {
+    if (missingBytes > held.writableBytes()) {
+      held.ensureWritable(Math.toIntExact(missingBytes));
+    }
+  }
+
+  /** Gives up the bytes behind the last whole reply. */
+  ByteBuf takeRest() {
+    ByteBuf rest = held;
+    held = Unpooled.buffer();
+    scanned = 0;
+    missingElements = 1;
+    missingBytes = 0;
+    return rest;
   }
 
   /** Null until the next reply is complete. */
@@ -33,7 +56,8 @@ final class ReplySplitter {
       byte type = held.getByte(start);
       long length = type == '$' || type == '*' ? length(held, start) : -1;
       long end = lineEnd + 1 + (type == '$' && length >= 0 ? length + 2 : 0);
-      if (end > held.writerIndex()) {
+      missingBytes = Math.max(0, end - held.writerIndex());
+      if (missingBytes > 0) {
         return null;
       }
       scanned = (int) end - held.readerIndex();

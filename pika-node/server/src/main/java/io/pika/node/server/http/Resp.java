@@ -42,16 +42,4 @@ final class Resp {
     }
     return at + 1;
   }
-
-  /**
-   * The server-sent event for a message, a confirmation or a line of MONITOR. Line breaks are escaped, because clients take every line
-   * for an event.
-   */
-  static byte[] event(byte[] reply) {
-    String data = reply[0] == '*'
-        ? String.join(",", items(reply).stream().map(Resp::text).toList())
-        : text(reply);
-    return ("data: " + data.replace("\r", "\\r").replace("\n", "\\n") + "\n\n")
-        .getBytes(StandardCharsets.UTF_8);
-  }
 }

@@ -7,12 +7,10 @@ import io.pika.proxy.protocol.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Feeds requests to the next handler as if a client had sent them, and collects what that handler writes. On the channel's event loop. */
 final class RespClient {
-  /** Up to this size, an array costs less than a pooled buffer. */
-  private static final int MAX_UNPOOLED_BYTES = 1024;
-
   private final ChannelHandlerContext context;
   private final Consumer<byte[]> unrequested;
   private final ReplySplitter splitter = new ReplySplitter();
@@ -21,6 +19,7 @@ final class RespClient {
   private int expected;
   private Consumer<List<byte[]>> done = _ -> {};
   private boolean receiving;
+  private @Nullable Consumer<ByteBuf> stream;
 
   /** @param unrequested gets messages, and the error with which a connection is closed */
   RespClient(ChannelHandlerContext context, Consumer<byte[]> unrequested) {
@@ -30,11 +29,16 @@ final class RespClient {
 
   /** One call at a time. */
   void call(List<Request> requests, Consumer<List<byte[]>> then) {
-    if (requests.isEmpty()) {
+    call(encode(requests), requests.size(), then);
+  }
+
+  /** The same for requests from {@link #encode}. */
+  void call(ByteBuf requests, int count, Consumer<List<byte[]>> then) {
+    if (count == 0) {
       then.accept(List.of());
       return;
     }
-    expected = requests.size();
+    expected = count;
     done = then;
     if (receiving) {
       // The connection is in the middle of writing its replies.
@@ -44,19 +48,37 @@ final class RespClient {
     }
   }
 
-  private void feed(List<Request> requests) {
-    int length = 0;
-    for (Request request : requests) {
-      length += request.rawLength();
-    }
-    ByteBuf bytes = length <= MAX_UNPOOLED_BYTES
-        ? Unpooled.buffer(length)
-        : context.alloc().directBuffer(length);
+  /** On the heap, so that it need not be released. Any thread. */
+  static ByteBuf encode(List<Request> requests) {
+    ByteBuf bytes = Unpooled.wrappedBuffer(new byte[requests.stream().mapToInt(Request::rawLength).sum()])
+        .clear();
     for (Request request : requests) {
       ByteBuf raw = request.raw();
       bytes.writeBytes(raw, raw.readerIndex(), raw.readableBytes());
     }
-    context.fireChannelRead(bytes).fireChannelReadComplete();
+    return bytes;
+  }
+
+  private void feed(ByteBuf requests) {
+    context.fireChannelRead(requests).fireChannelReadComplete();
+  }
+
+  /** Lends all further bytes to the consumer as they come. Called while a reply is taken. */
+  void streamTo(Consumer<ByteBuf> consumer) {
+    stream = consumer;
+    consumer.accept(splitter.takeRest());
+  }
+
+  boolean isStreaming() { return stream != null; }
+
+  /** Bytes of the current call's replies, with those that have been announced. */
+  long replyBytes() {
+    return heldBytes() + splitter.missingBytes();
+  }
+
+  /** See {@link ReplySplitter#makeRoom}. */
+  void makeRoom() {
+    splitter.makeRoom();
   }
 
   /** Bytes of the replies that are not complete yet. */
@@ -64,8 +86,19 @@ final class RespClient {
     return replyBytes + splitter.size();
   }
 
+  /** Drops the replies so far, because nobody will get them. */
+  void discard() {
+    splitter.takeRest();
+    replies = new ArrayList<>();
+    replyBytes = 0;
+  }
+
   /** Borrows the bytes. */
   void received(ByteBuf bytes) {
+    if (stream != null) {
+      stream.accept(bytes);
+      return;
+    }
     splitter.add(bytes);
     receiving = true;
     try {

@@ -27,6 +27,8 @@ public final class ThreadPools implements AutoCloseable {
   public final Workers counts = new Workers("counts", 2, WAITING);
   /** Libraries of functions: they are read, and the manager is asked. */
   public final Workers functions = new Workers("functions", 2, WAITING);
+  /** Large JSON bodies of the HTTP API. Each is charged to its tenant while it waits. */
+  public final Workers json = new Workers("json", 2, 32 * WAITING);
   /** Requests that waited for their slot. */
   public final ThreadPoolExecutor late = pool("late-requests", 2);
 
@@ -35,7 +37,7 @@ public final class ThreadPools implements AutoCloseable {
 
   /** See {@link Workers#shareBy}. */
   public void shareBy(IntUnaryOperator shares) {
-    List.of(users, ranges, searches, counts, functions).forEach(workers -> workers.shareBy(shares));
+    List.of(users, ranges, searches, counts, functions, json).forEach(workers -> workers.shareBy(shares));
   }
 
   private static ThreadPoolExecutor pool(String name, int threads) {
@@ -53,6 +55,7 @@ public final class ThreadPools implements AutoCloseable {
     searches.close();
     counts.close();
     functions.close();
+    json.close();
     late.shutdownNow();
     pieces.shutdownNow();
     crossing.shutdownNow();

@@ -54,7 +54,8 @@ final class ForwardedFrame implements ForwardedBatches.Receiver {
   private volatile boolean unconfirmed;
 
   /** What the frames of a connection share. */
-  record Context(SlotJobs jobs, Leadership leadership, PeerTasks tasks, PeerLongReplies longReplies) {}
+  record Context(SlotJobs jobs, Leadership leadership, PeerTasks tasks, PeerLongReplies longReplies,
+      HeldReplies held) {}
 
   ForwardedFrame(Context context, PeerRequest request, PeerService.Answer answer) {
     this.context = context;
@@ -165,7 +166,8 @@ final class ForwardedFrame implements ForwardedBatches.Receiver {
     @SuppressWarnings("ReferenceEquality") // A script could return an equal error.
     public void done(Reply reply) {
       try {
-        replies[index] = reply == Tagged.SKIPPED ? null : reply;
+        replies[index] = reply == Tagged.SKIPPED ? null
+            : context.held.holdIfLarge(request, Objects.requireNonNull(command.request().command()), reply);
         if (PeerRequests.isUnconfirmed(context.leadership, request, reply)) {
           unconfirmed = true;
         }

@@ -44,6 +44,7 @@ import io.pika.proxy.protocol.RequestLimits;
 import io.pika.proxy.protocol.RequestParser;
 import io.pika.proxy.protocol.Scope;
 import io.pika.proxy.protocol.StreakFrame;
+import io.pika.proxy.protocol.Support;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +94,8 @@ public final class PeerRequests implements PeerService {
   private final Supplier<EventLoopFastPath> streaks;
   private final IntPredicate observed;
   private final AtomicLong lastNumber;
+  private final HeldReplies held;
+  private final IntPredicate hasOneSlot;
 
   /**
    * @param streaks those of the thread that asks
@@ -103,7 +106,10 @@ public final class PeerRequests implements PeerService {
       PubSub pubSub, ScriptingCommands scripting, PeerLeaseGrants backing,
       Supplier<EventLoopFastPath> streaks,
       IntPredicate observed,
-      long firstNumber, TableActivity activity, Observers observers) {
+      long firstNumber, TableActivity activity, Observers observers, HeldReplies held,
+      IntPredicate hasOneSlot) {
+    this.held = held;
+    this.hasOneSlot = hasOneSlot;
     this.observers = observers;
     this.activity = activity;
     this.streaks = streaks;
@@ -142,9 +148,9 @@ public final class PeerRequests implements PeerService {
 
     Connection(int node, Executor loop, BooleanSupplier room) {
       this.node = node;
-      this.tasks = new PeerTasks(engine, loop, room, this::drop);
+      this.tasks = new PeerTasks(engine, loop, room, held, this::drop);
       this.frames = new PeerFrames(tasks, room, streaks, observed);
-      this.frameContext = new ForwardedFrame.Context(jobs, leadership, tasks, longReplies);
+      this.frameContext = new ForwardedFrame.Context(jobs, leadership, tasks, longReplies, held);
     }
 
     @Override
@@ -438,16 +444,18 @@ public final class PeerRequests implements PeerService {
     }
 
     @Override
-    public void done(Reply reply) {
+    public void done(Reply made) {
       request.release();
-      if (isUnconfirmed(leadership, forwarded, reply)) {
+      if (isUnconfirmed(leadership, forwarded, made)) {
         answer.refuse(PeerStatus.UNCONFIRMED, 0);
         return;
       }
-      if (ReplySize.isShort(reply)) {
-        answer.reply(reply, forwarded.protocol());
+      if (ReplySize.isShort(made)) {
+        answer.reply(made, forwarded.protocol());
         return;
       }
+      Command command = request.command();
+      Reply reply = command != null && goesToClient(command) ? held.holdIfLarge(forwarded, command, made) : made;
       if (reply instanceof Reply.InPieces(PieceSource source)) {
         longReplies.begin(source, forwarded.protocol(), answer);
         return;
@@ -458,6 +466,12 @@ public final class PeerRequests implements PeerService {
       } else {
         answer.reply(bytes);
       }
+    }
+
+    /** A gateway reads the replies of transactions and of the parts of a split command, and so needs them whole. */
+    private boolean goesToClient(Command command) {
+      return forwarded.client() != 0 && (command.scope() == Scope.KEY || command == Command.PKRUNAS)
+          && (command.support() != Support.SPLIT || hasOneSlot.test(forwarded.table()));
     }
 
     /** Null: there is no memory for it. */

@@ -9,7 +9,9 @@ import io.pika.node.engine.task.TransactionStep;
 import io.pika.node.server.local.DelayedReplyBytes;
 import io.pika.proxy.protocol.Reply;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,20 +25,30 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs what one peer's connection brings, which is from many clients: where a slot's tasks are away on a worker, later ones of
  * this slot wait behind them, and all others go on. While the peer does not take its replies, all wait; while many replies of a table
- * wait for the log or for followers, that table's tasks do. For one event loop.
+ * wait for the log or for followers, or its tenant has no memory, that table's tasks do. Tables with a backlog take turns, and one that
+ * has had none lately goes first. For one event loop.
  *
  * <p>What is refused takes all that wait behind it along, in the same turn of the loop, before the connection reads more: the
  * peer's fence counts on it.
  */
 final class PeerTasks {
   private static final Logger LOG = LoggerFactory.getLogger(PeerTasks.class);
+  /** Of one turn, after which the connection reads again. */
+  private static final int MAX_BATCH = 1_024;
 
   private final Engine engine;
   private final Executor loop;
   private final BooleanSupplier room;
+  private final HeldReplies memory;
   private final Consumer<SlotTask> dropped;
+  private final Runnable whenRoom = () -> later(this::goOn);
   /** What may run: of slots of which nothing is away. */
   private List<SlotTask> ready = new ArrayList<>();
+  /** What would be ready if its table had room. */
+  private final Map<Integer, List<SlotTask>> heldBack = new HashMap<>();
+  /** While there is a backlog: the turn in which each table was last served. */
+  private final Map<Integer, Long> lastTurns = new HashMap<>();
+  private long turns;
   /** {@linkplain #lane Lanes} of which tasks are away, with those that wait behind them. */
   private final Map<Long, List<SlotTask>> away = new HashMap<>();
   /** Slots of which a task has been refused in this turn. */
@@ -51,7 +63,8 @@ final class PeerTasks {
    * @param room whether the peer takes what it is answered
    * @param dropped told of tasks that are not run because {@link #discard} came before
    */
-  PeerTasks(Engine engine, Executor loop, BooleanSupplier room, Consumer<SlotTask> dropped) {
+  PeerTasks(Engine engine, Executor loop, BooleanSupplier room, HeldReplies memory, Consumer<SlotTask> dropped) {
+    this.memory = memory;
     this.engine = engine;
     this.loop = loop;
     this.room = room;
@@ -69,23 +82,37 @@ final class PeerTasks {
    */
   void goOn() {
     RunResult.Stop stopped = RunResult.Stop.NO;
+    resumeTables();
     while (!ready.isEmpty() && (discarded || mayGoOn(stopped))) {
-      List<SlotTask> batch = takeReady();
-      if (batch.isEmpty()) {
+      List<SlotTask> all = takeReady();
+      if (all.isEmpty()) {
         break;
       }
+      List<SlotTask> batch = discarded || all.size() <= MAX_BATCH ? all : all.subList(0, MAX_BATCH);
       Trip trip = new Trip();
       RunResult ran = engine.run(batch, trip);
       trip.tasks = ran.away().isEmpty()
           ? List.of()
           : ran.away().stream().filter(PeerTasks::isOrdered).toList();
       trip.tasks.forEach(task -> away.computeIfAbsent(lane(task), _ -> new ArrayList<>(0)));
-      makeReady(batch.subList(ran.taken(), batch.size()));
-      stopped = ran.stopped();
+      makeReady(all.subList(ran.taken(), all.size()));
+      stopped = ran.stopped() == RunResult.Stop.NO && ran.taken() < all.size()
+          ? RunResult.Stop.TURN_OVER
+          : ran.stopped();
+      noteTurn(all.subList(0, ran.taken()));
     }
     refused.clear();
     if (!ready.isEmpty() && (stopped == RunResult.Stop.TURN_OVER || holdsUpAFrame(stopped))) {
       later(this::goOn);
+    }
+  }
+
+  private void noteTurn(List<SlotTask> served) {
+    if (ready.isEmpty()) {
+      lastTurns.clear();
+    } else {
+      Long turn = ++turns;
+      served.forEach(task -> lastTurns.put(task.table(), turn));
     }
   }
 
@@ -95,8 +122,8 @@ final class PeerTasks {
   }
 
   /** Whether all tasks of a client have run. Client 0 may be any. */
-  boolean isIdle(int client) {
-    return ready.isEmpty() && (away.isEmpty()
+  boolean isIdle(int table, int client) {
+    return ready.isEmpty() && (heldBack.isEmpty() || !heldBack.containsKey(table)) && (away.isEmpty()
         || (client != 0 && away.keySet().stream().noneMatch(lane -> clientOf(lane) == client)));
   }
 
@@ -105,19 +132,41 @@ final class PeerTasks {
         && room.getAsBoolean();
   }
 
-  /** But for those of tables that have too many waiting replies. Each table is asked once: else a task could overtake another. */
+  /** In the order in which they should run, and without those of tables that have no room. A table's tasks keep their order. */
   private List<SlotTask> takeReady() {
     List<SlotTask> all = ready;
     ready = new ArrayList<>();
-    if (discarded || allWaiting.hasRoom()) {
+    if (discarded
+        || (lastTurns.isEmpty() && all.size() <= MAX_BATCH && allWaiting.hasRoom() && memory.isPlentiful())) {
       return all;
     }
-    Map<Integer, Boolean> hasRoom = new HashMap<>();
-    List<SlotTask> taken = new ArrayList<>();
-    for (SlotTask task : all) {
-      (hasRoom.computeIfAbsent(task.table(), table -> waiting(table).hasRoom()) ? taken : ready).add(task);
+    Map<Integer, List<SlotTask>> byTable = new LinkedHashMap<>();
+    all.forEach(task -> byTable.computeIfAbsent(task.table(), _ -> new ArrayList<>()).add(task));
+    List<List<SlotTask>> tables = new ArrayList<>(byTable.values());
+    tables.sort(Comparator.<List<SlotTask>>comparingLong(own -> lastTurns.getOrDefault(own.getFirst().table(), 0L))
+        .thenComparingInt(List::size));
+    List<SlotTask> taken = new ArrayList<>(all.size());
+    for (List<SlotTask> own : tables) {
+      if (hasRoom(own)) {
+        taken.addAll(own);
+      } else {
+        heldBack.put(own.getFirst().table(), own);
+      }
     }
     return taken;
+  }
+
+  /** Transaction steps have their own connection, and may release what others wait for. */
+  private boolean hasRoom(List<SlotTask> ofTable) {
+    int table = ofTable.getFirst().table();
+    return (allWaiting.hasRoom() || waiting(table).hasRoom())
+        && (!isOrdered(ofTable.getFirst()) || memory.hasRoom(table, whenRoom));
+  }
+
+  private void resumeTables() {
+    if (!heldBack.isEmpty()) {
+      heldBack.values().removeIf(own -> hasRoom(own) && ready.addAll(own));
+    }
   }
 
   /** A task's reply waits. Returns what {@link #answered} wants. Any thread. */
@@ -135,7 +184,7 @@ final class PeerTasks {
   }
 
   private DelayedReplyBytes waiting(int table) {
-    return waiting.computeIfAbsent(table, _ -> new DelayedReplyBytes(() -> later(this::goOn)));
+    return waiting.computeIfAbsent(table, _ -> new DelayedReplyBytes(whenRoom));
   }
 
   private void later(Runnable work) {
@@ -148,18 +197,19 @@ final class PeerTasks {
 
   /** Those that may run; the others are refused, or left behind what is away. */
   private void makeReady(List<SlotTask> tasks) {
-    if (away.isEmpty() && refused.isEmpty()) {
+    if (away.isEmpty() && refused.isEmpty() && heldBack.isEmpty()) {
       ready.addAll(tasks);
       return;
     }
     for (SlotTask task : tasks) {
       Verdict why = refused.get(slot(task));
+      List<SlotTask> ofTable = heldBack.getOrDefault(task.table(), ready);
       if (!isOrdered(task)) {
-        ready.add(task);
+        ofTable.add(task);
       } else if (why != null) {
         task.reply().refused(why);
       } else {
-        away.getOrDefault(lane(task), ready).add(task);
+        away.getOrDefault(lane(task), ofTable).add(task);
       }
     }
   }
@@ -167,6 +217,8 @@ final class PeerTasks {
   /** What has not begun is not done. What is run after this has no replies to wait for. */
   void discard() {
     discarded = true;
+    heldBack.values().forEach(ready::addAll);
+    heldBack.clear();
     ready.forEach(dropped);
     ready.clear();
     away.values().forEach(behind -> {

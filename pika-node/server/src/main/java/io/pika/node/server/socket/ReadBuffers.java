@@ -13,6 +13,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * times 64 KB is more than a node has. Beyond the bound, reads are tiny. Any thread.
  */
 public final class ReadBuffers {
+  /** The most that one read brings. */
+  public static final int MAX_BYTES = 64 << 10;
+  /** What each of thousands of connections may hold without being counted. */
+  public static final int TINY_BYTES = 4 << 10;
+
   private final AtomicLong lent = new AtomicLong();
   private final long limitBytes;
 
@@ -50,11 +55,11 @@ public final class ReadBuffers {
       // Nobody tells of a read that was cancelled.
       giveBack();
       int bytes = guess();
-      if (bytes > InputBudget.TINY_BYTES) {
+      if (bytes > TINY_BYTES) {
         borrowed = bytes;
         if (lent.addAndGet(bytes) > limitBytes) {
           giveBack();
-          bytes = InputBudget.TINY_BYTES;
+          bytes = TINY_BYTES;
         }
       }
       return allocator.ioBuffer(bytes);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.pika.node.server.socket.InputBudget;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestLimits;
 import java.util.Objects;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ClientInputTest {
   @Test
   void theBeginOfTheNextRequestDoesNotKeepALongOnesMemory() throws Exception {
-    ClientInput input = new ClientInput(new InputBudget(1 << 30, 1 << 30));
+    ClientInput input = new ClientInput();
     input.limits(RequestLimits.of(1 << 30));
     ByteBuf read = Unpooled.buffer().writeBytes(Request.of("SET", "key", "x".repeat(1 << 20)).raw());
     read.writeCharSequence("*2\r\n$3\r\nGET\r\n$3\r\nk", US_ASCII);
@@ -23,7 +22,7 @@ class ClientInputTest {
     Objects.requireNonNull(input.next()).release();
     assertThat(input.next()).isNull();
 
-    input.account(0);
+    input.shrink();
 
     assertThat(read.refCnt()).isZero();
     input.add(UnpooledByteBufAllocator.DEFAULT, Unpooled.copiedBuffer("ey\r\n", US_ASCII));
@@ -31,21 +30,23 @@ class ClientInputTest {
   }
 
   @Test
-  void manySmallOnesAreBoundedTogetherAndTinyOnesGoOn() {
-    InputBudget budget = new InputBudget(1 << 20, 2 << 20);
-    int taken = 0;
-    while (taken < 100 && unfinished(budget, 64 << 10).account(0)) {
-      taken++;
+  void aLargeValueIsReadIntoOneBufferOfItsAnnouncedSize() throws Exception {
+    ClientInput input = new ClientInput();
+    input.limits(RequestLimits.of(1 << 30));
+    ByteBuf request = Request.of("SET", "key", "x".repeat(4 << 20)).raw();
+    input.add(UnpooledByteBufAllocator.DEFAULT, request.readBytes(20_000));
+    assertThat(input.next()).isNull();
+    long capacity = input.neededCapacity();
+    assertThat(capacity).isEqualTo(request.writerIndex() + (64 << 10));
+
+    input.resize(UnpooledByteBufAllocator.DEFAULT, (int) capacity);
+    while (request.readableBytes() > 50_000) {
+      input.add(UnpooledByteBufAllocator.DEFAULT, request.readBytes(50_000));
+      assertThat(input.next()).isNull();
+      assertThat(input.allocatedBytes()).isEqualTo(capacity);
+      assertThat(input.neededCapacity()).isZero();
     }
-
-    assertThat(taken).isEqualTo(32);
-    assertThat(unfinished(budget, 2 << 10).account(0)).isTrue();
-  }
-
-  /** One byte, in a buffer of that size. */
-  private static ClientInput unfinished(InputBudget budget, int capacity) {
-    ClientInput input = new ClientInput(budget);
-    input.add(UnpooledByteBufAllocator.DEFAULT, Unpooled.buffer(capacity).writeByte('*'));
-    return input;
+    input.add(UnpooledByteBufAllocator.DEFAULT, request);
+    assertThat(Objects.requireNonNull(input.next()).argLength(2)).isEqualTo(4 << 20);
   }
 }

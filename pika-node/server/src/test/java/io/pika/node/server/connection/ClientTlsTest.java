@@ -1,5 +1,9 @@
 package io.pika.node.server.connection;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -7,7 +11,6 @@ import io.pika.core.tls.PemFiles;
 import io.pika.core.tls.ServerIdentity;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.server.ServedNode;
-import io.pika.node.server.socket.InputBudget;
 import io.pika.testkit.tls.TestCertificate;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
@@ -25,9 +28,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 /** Clients over TLS get what all clients get. */
 @Timeout(60)
@@ -110,7 +110,7 @@ class ClientTlsTest {
         // Its socket is full.
       }
     });
-    tls.add(channel, new InputBudget(1 << 20, 1 << 20));
+    tls.add(channel, _ -> {});
     ClientTls.closeNow(channel);
     assertThat(channel.isOpen()).isFalse();
     channel.finishAndReleaseAll();

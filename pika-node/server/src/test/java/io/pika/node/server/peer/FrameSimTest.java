@@ -16,6 +16,7 @@ import io.pika.node.server.stats.Statistics;
 import io.pika.node.server.stats.StatsBatch;
 import io.pika.node.store.InternalKeys;
 import io.pika.node.store.format.Layout;
+import io.pika.proxy.memory.TenantMemory;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.peer.PeerStatus;
@@ -74,6 +75,7 @@ class FrameSimTest {
     final RemoteSlot node;
     final PeerTasks tasks;
     final PeerFrames frames;
+    final HeldReplies held = new HeldReplies(new TenantMemory(1 << 30), table -> table, () -> 0);
     final PeerLongReplies longReplies = new PeerLongReplies(new AtomicLong());
 
     Peer(RemoteSlot node) {
@@ -82,7 +84,7 @@ class FrameSimTest {
         throw new AssertionError("a compute node routes nothing");
       }, new StatsBatch(new Statistics(), () -> 0));
       this.node = node;
-      this.tasks = new PeerTasks(engine, node.loop, () -> true,
+      this.tasks = new PeerTasks(engine, node.loop, () -> true, held,
           task -> ((ForwardedFrame.CommandReply) task.reply()).end());
       this.frames = new PeerFrames(tasks, () -> true, () -> fastPath, _ -> false);
     }
@@ -101,7 +103,7 @@ class FrameSimTest {
       PeerRequest request = new PeerRequest(RemoteSlot.TABLE, 0, 0, node.bench.epoch, PeerRequest.Order.NONE,
           2, 1000, frame, client, tag);
       node.loop.execute(() -> {
-        frames.add(new ForwardedFrame(new ForwardedFrame.Context(node.jobs, node.bench, tasks, longReplies),
+        frames.add(new ForwardedFrame(new ForwardedFrame.Context(node.jobs, node.bench, tasks, longReplies, held),
             request, answer));
         frames.run();
       });
@@ -325,9 +327,10 @@ class FrameSimTest {
   void largeReplyEndsTheFrameAndIsTooLongToReplay() {
     new Peer(node).oneByOne(List.of("RPUSH q " + "x".repeat(1 << 20) + " next"), null);
     List<String> lines = List.of("LLEN q", "LPOP q", "LPOP q");
-    List<String> replies = frame(lines.toArray(String[]::new));
+    Peer peer = new Peer(node);
+    List<String> replies = peer.frame(lines, tag(0, 0), CLIENT).join();
 
-    assertThat(replies.get(1)).hasSizeGreaterThan(1 << 20);
+    assertThat(peer.readPieces(replies.get(1))).hasSizeGreaterThan(1 << 20);
     assertThat(replies.get(2)).isEqualTo(SKIPPED);
     failOver();
     assertThat(new Peer(node).oneByOne(lines, tag(0, 1))).containsExactly(":2\r\n",

@@ -1,0 +1,297 @@
+package io.pika.node.server.connection;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.pika.core.model.Tenant;
+import io.pika.node.gateway.region.Translator;
+import io.pika.node.server.session.Session;
+import io.pika.node.server.socket.ReadBuffers;
+import io.pika.proxy.memory.Charge;
+import io.pika.proxy.memory.Holder;
+import io.pika.proxy.memory.TenantMemory;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Charges one connection's requests and replies to its tenant, and decides whether it may read and dispatch more. A large request is
+ * reserved before it is read. While the tenant has no room, the connection runs one command at a time, and only after the client has
+ * taken the previous reply. On the connection's event loop, except for the methods of {@link Holder}.
+ */
+public final class ClientMemory implements Holder {
+  /** For the reply and the bookkeeping of each command in flight. */
+  private static final int COMMAND_BYTES = 2 << 10;
+  /** Input up to this size is read without a reservation. */
+  public static final int UNRESERVED_BYTES = 16 << 10;
+  /** A connection that waits for memory while it holds this much may be part of a deadlock between tenants. */
+  public static final int BLOCKING_BYTES = 512 << 10;
+  /** Nobody reads ahead once this part of the budget is used. */
+  private static final int READ_AHEAD_DIVISOR = 8;
+  /** What a client may send ahead while it waits, or before it has logged in. */
+  static final int MAX_AHEAD_BYTES = 1 << 20;
+  private static final long RETRY_MS = 20;
+
+  private final TenantMemory memory;
+  private final ClientConnection connection;
+  private final ClientInput input;
+  private final Channel channel;
+  private final Runnable retry = this::retryReading;
+  /** Null while the connection holds too little to be counted. */
+  private @Nullable Charge charge;
+  private boolean closed;
+  private boolean isTranslated;
+  private boolean isWaiting;
+  private boolean awaitsRest;
+  private boolean awaitsFlush;
+  private long tlsBytes;
+  private volatile long requestBytes;
+  /** Of the requests, what has not been dispatched. */
+  private volatile long keptBytes;
+  private long progress;
+  private long progressNanos;
+  private volatile long stalledMs;
+
+  ClientMemory(TenantMemory memory, ClientConnection connection, ClientInput input) {
+    this.memory = memory;
+    this.connection = connection;
+    this.input = input;
+    this.channel = connection.channel();
+  }
+
+  /** The same as {@code WorkerShares.shareOf}: each table of the default tenant has its own account. */
+  public static int accountOf(Session session) {
+    return session.tenant() == Tenant.DEFAULT_ID ? Math.max(0, session.table()) : -session.tenant();
+  }
+
+  /** Counts what the connection holds now. A hot path. */
+  public void update() {
+    if (closed) {
+      return;
+    }
+    Session session = connection.session();
+    ReplyQueue replies = connection.replies();
+    long kept = input.allocatedBytes() + tlsBytes + session.channels().bytes() + session.transactionBytes();
+    long requests = kept + connection.pendingBytes();
+    if (requests != requestBytes) {
+      keptBytes = kept;
+      requestBytes = requests;
+    }
+    long unsent = replies.unsentBytes();
+    long bytes = requests + unsent + replies.waitingBytes()
+        + (long) COMMAND_BYTES * (replies.size() + connection.streaks().commandsAway());
+    if (bytes > ReadBuffers.TINY_BYTES) {
+      charge().set(bytes);
+    } else if (charge != null) {
+      charge.set(0);
+    }
+    if (unsent > ReadBuffers.MAX_BYTES) {
+      resumeAfterFlush();
+    }
+  }
+
+  /** For callers in the middle of a write, which an eviction must not interrupt. */
+  void updateSoon() {
+    later(this::update);
+  }
+
+  private Charge charge() {
+    int account = accountOf(connection.session());
+    if (charge == null || (charge.tenant() != account && !charge.isClosed())) {
+      if (charge != null) {
+        charge.close();
+      }
+      charge = memory.open(account, this);
+    }
+    return charge;
+  }
+
+  /** Counts the buffer of a TLS record that has not arrived whole. */
+  void holdsTls(long bytes) {
+    if (bytes != tlsBytes) {
+      tlsBytes = bytes;
+      update();
+    }
+  }
+
+  /** A hot path. */
+  boolean hasRoom() {
+    return closed || memory.isPlentiful() || charge().hasRoom();
+  }
+
+  /** Whether more may be written to the client. If not, the connection is resumed when it may. */
+  boolean maySend() {
+    if (hasRoom() || connection.replies().unsentBytes() == 0) {
+      return true;
+    }
+    resumeAfterFlush();
+    return false;
+  }
+
+  /** If not, an earlier reply, the client or a timer resumes the connection. */
+  boolean mayDispatch() {
+    if (hasRoom()) {
+      return true;
+    }
+    if (memory.isExhausted()) {
+      connection.pause.forMs(RETRY_MS);
+      return false;
+    }
+    return connection.replies().isEmpty() && maySend();
+  }
+
+  private void resumeAfterFlush() {
+    if (!awaitsFlush) {
+      awaitsFlush = true;
+      later(() -> channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> later(() -> {
+        awaitsFlush = false;
+        connection.drained();
+      })));
+    }
+  }
+
+  /** From now on a {@link Translator} controls the reading, and reserves what it reads. */
+  public void leaveReadingToTranslator() {
+    isTranslated = true;
+  }
+
+  /** Starts or stops reading the socket. A hot path. */
+  void read(Reading wanted) {
+    if (isTranslated) {
+      return;
+    }
+    if (wanted != Reading.REQUESTS && wanted != Reading.BACKLOG) {
+      awaitsRest = false;
+      stopWaiting();
+    }
+    boolean reads = switch (wanted) {
+      case NOTHING -> false;
+      case REQUESTS -> mayReadRest();
+      case AHEAD -> input.size() < MAX_AHEAD_BYTES && mayReadAhead();
+      case BACKLOG -> !closed && reserve(charge().bytes() + 2 * ReadBuffers.MAX_BYTES);
+      case TO_DISCARD -> true;
+    };
+    if (channel.config().isAutoRead() != reads) {
+      channel.config().setAutoRead(reads);
+    }
+  }
+
+  boolean mayReadAhead() {
+    return input.size() <= UNRESERVED_BYTES || memory.usedBytes() <= memory.limitBytes() / READ_AHEAD_DIVISOR;
+  }
+
+  /** Makes room for the rest of an unfinished request. */
+  private boolean mayReadRest() {
+    awaitsRest = input.size() > UNRESERVED_BYTES;
+    long needed = awaitsRest && !closed ? input.neededCapacity() : 0;
+    if (needed == 0) {
+      stopWaiting();
+      return true;
+    }
+    // A request of many arguments announces little at a time, and is copied less often if its buffer doubles.
+    long capacity = Math.max(needed,
+        Math.min(2 * input.size(), Math.max(memory.maxReservationBytes() / 2, needed + needed / 8)));
+    long others = charge().bytes() - input.allocatedBytes();
+    boolean granted = reserve(others + capacity);
+    try {
+      if (granted) {
+        input.resize(channel.alloc(), Math.toIntExact(capacity));
+      } else if (input.size() < BLOCKING_BYTES && input.allocatedBytes() > 2 * input.size()) {
+        // Hundreds may wait, and their spare capacity would take the memory that they wait for.
+        input.resize(channel.alloc(), (int) input.size());
+        update();
+      }
+      return granted;
+    } catch (OutOfMemoryError full) {
+      connection.refuse(ClientFailures.NO_MEMORY);
+      return false;
+    }
+  }
+
+  private boolean reserve(long bytes) {
+    isWaiting = !charge().tryReserve(bytes, retry);
+    if (isWaiting && bytes > memory.maxReservationBytes()) {
+      stopWaiting();
+      connection.refuse(ClientFailures.NO_MEMORY);
+      return false;
+    }
+    return !isWaiting;
+  }
+
+  private void stopWaiting() {
+    if (isWaiting && charge != null) {
+      isWaiting = false;
+      charge.stopWaiting();
+    }
+  }
+
+  private void retryReading() {
+    later(() -> EventLoopBatcher.guarded(connection, ClientConnection::updateAutoRead));
+  }
+
+  private void later(Runnable work) {
+    try {
+      channel.eventLoop().execute(work);
+    } catch (RejectedExecutionException stopping) {
+      connection.cut();
+    }
+  }
+
+  /** Whether {@link #tick} has anything to do. Any thread, which may see an older state. */
+  boolean isCharged() {
+    Charge current = charge;
+    return current != null && current.bytes() > 0;
+  }
+
+  /** Called about once a second while the connection holds anything. */
+  void tick(long nowNanos) {
+    update();
+    ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+    long seen = connection.lastActiveNanos() + connection.replies().unsentBytes()
+        - (unsent == null ? 0 : unsent.currentProgress());
+    boolean isClientsTurn = connection.replies().unsentBytes() > 0
+        || (isWaiting ? keptBytes >= BLOCKING_BYTES : awaitsRest);
+    if (seen != progress || !isClientsTurn) {
+      progress = seen;
+      progressNanos = nowNanos;
+    }
+    stalledMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - progressNanos);
+  }
+
+  /** Bytes of requests that were read and not answered. Any thread. */
+  long requestBytes() {
+    return requestBytes;
+  }
+
+  @Override
+  public long evictableBytes() {
+    return keptBytes + connection.replies().unsentBytes() + connection.replies().waitingBytes();
+  }
+
+  @Override
+  public long largestItemBytes() {
+    return Math.max(keptBytes, connection.replies().longestBytes());
+  }
+
+  @Override
+  public long stalledMs() {
+    return stalledMs;
+  }
+
+  @Override
+  public void evict() {
+    if (connection.replies().unsentBytes() + connection.replies().waitingBytes() > keptBytes) {
+      connection.outputWatch().evict();
+    } else {
+      later(() -> connection.refuse(ClientFailures.NO_MEMORY));
+    }
+  }
+
+  void close() {
+    closed = true;
+    requestBytes = 0;
+    if (charge != null) {
+      charge.close();
+    }
+  }
+}
