@@ -1,5 +1,8 @@
 package io.pika.proxy.memory;
 
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The bytes that one connection, reply or command holds of its tenant's account. Thread-safe. */
@@ -47,6 +50,23 @@ public final class Charge implements AutoCloseable {
    */
   public boolean tryReserve(long newBytes, Runnable whenPossible) {
     return memory.tryReserve(this, newBytes, whenPossible);
+  }
+
+  /** The same, but blocks until it succeeds. Returns false after the timeout or an interrupt. */
+  public boolean reserve(long newBytes, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    Semaphore possible = new Semaphore(0);
+    try {
+      do {
+        if (tryReserve(newBytes, possible::release)) {
+          return true;
+        }
+      } while (possible.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+    }
+    stopWaiting();
+    return false;
   }
 
   public void stopWaiting() {

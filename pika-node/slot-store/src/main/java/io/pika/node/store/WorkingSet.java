@@ -4,6 +4,7 @@ import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.engine.RemoteReader;
 import io.pika.node.store.slot.DryRunReader;
 import io.pika.node.store.slot.Fetcher;
+import io.pika.node.store.slot.LongValueMemory;
 import io.pika.node.store.slot.SlotState;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
@@ -25,9 +26,13 @@ public final class WorkingSet implements AutoCloseable {
 
   /** The store must {@linkplain #isNeeded need} one. */
   public WorkingSet(Store store) {
+    this(store, new LongValueMemory(null, 0));
+  }
+
+  public WorkingSet(Store store, LongValueMemory longValues) {
     this.store = store;
     this.engine = (RemoteReader) store.engine();
-    this.fetcher = new Fetcher(engine, store.slots().fetchLimits());
+    this.fetcher = new Fetcher(engine, store.slots().fetchLimits(), longValues);
   }
 
   /** Whether reads of this store can miss. */

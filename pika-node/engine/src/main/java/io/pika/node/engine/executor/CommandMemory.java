@@ -7,9 +7,8 @@ import io.pika.proxy.memory.Charge;
 import io.pika.proxy.memory.Holder;
 import io.pika.proxy.memory.TenantMemory;
 import io.pika.proxy.protocol.Reply;
+import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,29 +67,13 @@ public final class CommandMemory {
     wantedBytes = 0;
     held.set(0);
     Thread.ofVirtual().name("await-memory").start(() -> {
-      if (reserve(held, bytes, timeoutMs)) {
+      if (held.reserve(bytes, Duration.ofMillis(timeoutMs))) {
         retry.run();
       } else {
         release();
         refuse.accept(LongCommands.OVERDUE);
       }
     });
-  }
-
-  private static boolean reserve(Charge held, long bytes, long timeoutMs) {
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-    Semaphore possible = new Semaphore(0);
-    try {
-      while (!held.tryReserve(bytes, possible::release)) {
-        if (!possible.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-          return false;
-        }
-      }
-      return true;
-    } catch (InterruptedException stopping) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
   }
 
   /** The command has ended, and only its reply is left. Returns whether that is charged. */

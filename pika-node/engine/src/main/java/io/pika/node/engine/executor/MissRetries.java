@@ -76,7 +76,7 @@ final class MissRetries {
 
   /** Synchronized for owners without an event loop, to which a worker may return tasks before the attempt has ended. */
   private final class Pipeline implements TaskOwner {
-    private final WorkingSet data = new WorkingSet(executor.store());
+    private final WorkingSet data;
     private final TaskOwner owner;
     private List<SlotTask> tasks;
     /** Of the task that missed last. */
@@ -90,6 +90,7 @@ final class MissRetries {
       this.run = run;
       this.tasks = tasks;
       this.table = tasks.getFirst().table();
+      this.data = executor.newWorkingSet(table);
       this.owner = owner;
     }
 

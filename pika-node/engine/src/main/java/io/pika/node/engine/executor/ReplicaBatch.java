@@ -89,7 +89,7 @@ public final class ReplicaBatch {
 
   /** Like {@link #run}, but blocks to fetch missing data for as long as the replies are wanted. */
   public Status runFetching(BooleanSupplier wanted) {
-    try (WorkingSet data = new WorkingSet(executor.store())) {
+    try (WorkingSet data = executor.newWorkingSet(table)) {
       Status status = attempt(data::batch);
       while (status == Status.MISSED && wanted.getAsBoolean()) {
         data.fetch();

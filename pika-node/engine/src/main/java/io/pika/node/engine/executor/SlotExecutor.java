@@ -19,8 +19,10 @@ import io.pika.node.log.LogException;
 import io.pika.node.store.Batch;
 import io.pika.node.store.ColdKeys;
 import io.pika.node.store.Store;
+import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.Notification;
 import io.pika.node.store.api.StoreException;
+import io.pika.node.store.slot.LongValueMemory;
 import io.pika.proxy.memory.TenantMemory;
 import io.pika.proxy.protocol.Reply;
 import java.util.HashMap;
@@ -138,6 +140,10 @@ public final class SlotExecutor {
 
   public CommandMemory memoryFor(int table) {
     return new CommandMemory(isShared() ? memory : null, workers.shareOf(table));
+  }
+
+  WorkingSet newWorkingSet(int table) {
+    return new WorkingSet(store, new LongValueMemory(memory, workers.shareOf(table)));
   }
 
   boolean isShared() { return shared.getAsBoolean(); }

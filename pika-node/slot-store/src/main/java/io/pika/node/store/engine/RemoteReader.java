@@ -30,7 +30,9 @@ public interface RemoteReader extends EngineReader {
    * Reads whole values of keys in one slot, in as few round trips as possible. Blocks.
    *
    * @param enoughBytes it may stop once the values total this size
+   * @param maxValueBytes it stops before a longer value
    * @return the values of the first keys, at least one; null for each absent key
+   * @throws LongValueException if the first value is longer
    */
-  List<byte @Nullable []> fetch(List<byte[]> keys, int enoughBytes);
+  List<byte @Nullable []> fetch(List<byte[]> keys, int enoughBytes, int maxValueBytes);
 }

@@ -99,7 +99,7 @@ public final class RemoteEngine implements StorageEngine, RemoteReader {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    return isSlotData(key) ? fetch(List.of(key), 1).getFirst() : getCached(key);
+    return isSlotData(key) ? fetch(List.of(key), 1, Integer.MAX_VALUE).getFirst() : getCached(key);
   }
 
   @Override
@@ -112,9 +112,9 @@ public final class RemoteEngine implements StorageEngine, RemoteReader {
   }
 
   @Override
-  public List<byte @Nullable []> fetch(List<byte[]> keys, int enoughBytes) {
+  public List<byte @Nullable []> fetch(List<byte[]> keys, int enoughBytes, int maxValueBytes) {
     try (RemoteSnapshot snapshot = slot(keys.getFirst()).snapshot()) {
-      return snapshot.get(keys.stream().map(Layout::relative).toList(), enoughBytes);
+      return snapshot.get(keys.stream().map(Layout::relative).toList(), enoughBytes, maxValueBytes);
     }
   }
 
@@ -126,7 +126,7 @@ public final class RemoteEngine implements StorageEngine, RemoteReader {
       byte[] first = keys.get(values.size());
       List<byte[]> ofOneSlot = keys.subList(values.size(), keys.size()).stream()
           .takeWhile(key -> Arrays.equals(key, 0, PREFIX_BYTES, first, 0, PREFIX_BYTES)).toList();
-      for (byte[] value : fetch(ofOneSlot, enoughBytes)) {
+      for (byte[] value : fetch(ofOneSlot, enoughBytes, Integer.MAX_VALUE)) {
         values.add(
             value == null || value.length <= buffer.length ? value : Arrays.copyOf(value, buffer.length));
         bytes += value == null ? 0 : value.length;

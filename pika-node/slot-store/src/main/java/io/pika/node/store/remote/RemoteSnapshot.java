@@ -4,6 +4,7 @@ import io.pika.node.storage.TableReads;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.engine.EngineIterator;
 import io.pika.node.store.engine.EngineSnapshot;
+import io.pika.node.store.engine.LongValueException;
 import io.pika.node.store.format.Layout;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,11 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
 
   /** The values of the first keys, at least one. Makes at most one request for them. */
   List<byte @Nullable []> get(List<byte[]> keys, int enoughBytes) {
+    return get(keys, enoughBytes, Integer.MAX_VALUE);
+  }
+
+  /** The same, up to the first longer value. If that is the first key's, it throws a {@link LongValueException}. */
+  List<byte @Nullable []> get(List<byte[]> keys, int enoughBytes, int maxValueBytes) {
     List<byte @Nullable []> values = new ArrayList<>();
     List<Integer> missing = new ArrayList<>();
     long bytes = 0;
@@ -50,6 +56,12 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
       Page page = slot.cache.covering(slot.id, key);
       int row = page == null ? -1 : page.search(key);
       byte[] value = null;
+      if (page != null && page.version <= version && row >= 0 && page.valueLength(row) > maxValueBytes) {
+        if (values.isEmpty()) {
+          throw new LongValueException(page.valueLength(row));
+        }
+        break;
+      }
       if (page == null || page.version > version || (row >= 0 && !page.hasValue(row, Integer.MAX_VALUE))) {
         missing.add(values.size());
       } else if (row >= 0) {
@@ -63,10 +75,17 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
       }
     }
     if (!missing.isEmpty()) {
-      List<byte @Nullable []> fetched = fetch(missing.stream().map(keys::get).toList(),
-          Math.max(1, enoughBytes));
+      List<TableReads.@Nullable Row> fetched = fetch(missing.stream().map(keys::get).toList(),
+          Math.max(1, enoughBytes), maxValueBytes);
       for (int i = 0; i < fetched.size(); i++) {
-        values.set(missing.get(i), fetched.get(i));
+        TableReads.Row row = fetched.get(i);
+        if (row != null && row.isTruncated()) {
+          if (missing.get(i) == 0) {
+            throw new LongValueException(row.valueLength());
+          }
+          return values.subList(0, missing.get(i));
+        }
+        values.set(missing.get(i), row == null ? null : row.value());
       }
       if (fetched.size() < missing.size()) {
         values.subList(missing.get(fetched.size()), values.size()).clear();
@@ -75,17 +94,17 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
     return values;
   }
 
-  private List<byte @Nullable []> fetch(List<byte[]> keys, int enoughBytes) {
-    List<byte @Nullable []> values = new ArrayList<>();
+  private List<TableReads.@Nullable Row> fetch(List<byte[]> keys, int enoughBytes, int maxValueBytes) {
+    List<TableReads.@Nullable Row> rows = slot.storage.get(at, keys, enoughBytes, maxValueBytes);
     byte[] absent = null;
     int absentKeys = 0;
-    for (TableReads.Row row : slot.storage.get(at, keys, enoughBytes)) {
-      byte[] key = keys.get(values.size());
-      values.add(row == null ? null : row.value());
+    for (int i = 0; i < rows.size(); i++) {
+      TableReads.Row row = rows.get(i);
+      byte[] key = keys.get(i);
       if (row == null) {
         absent = key;
         absentKeys += key[0] == Layout.META ? 1 : 0;
-      } else if (row.valueLength() <= slot.cache.maxValueBytes()) {
+      } else if (row.isTruncated() || row.valueLength() <= slot.cache.maxValueBytes()) {
         PageBuilder one = new PageBuilder(0);
         one.add(key, row.value(), row.valueLength());
         Page page = one.build(key, Layout.after(key), version);
@@ -96,7 +115,7 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
     if (absent != null) {
       learnGaps(absent, absentKeys);
     }
-    return values;
+    return rows;
   }
 
   /** Learns where the next key is, so that inserts in ascending order stop missing, and where the other keys are for the rest. */

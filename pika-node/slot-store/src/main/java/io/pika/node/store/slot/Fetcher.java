@@ -4,8 +4,10 @@ import io.pika.core.bytes.Bytes;
 import io.pika.node.store.api.KeyRange;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.engine.EngineIterator;
+import io.pika.node.store.engine.LongValueException;
 import io.pika.node.store.engine.RemoteReader;
 import io.pika.node.store.format.Layout;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -48,10 +50,11 @@ public final class Fetcher implements AutoCloseable {
 
   private final RemoteReader engine;
   private final FetchLimits limits;
+  private final LongValueMemory longValues;
   private final Map<Source, FetchedRows> sources = new HashMap<>();
   private final AtomicLong bytes = new AtomicLong();
   /** The first call is the one that the attempt stopped at. The others are predictions, which may fail or be skipped. */
-  private final List<Runnable> calls = new ArrayList<>();
+  private final List<Call> calls = new ArrayList<>();
   private final Map<SlotState, Set<Bytes>> keyBatches = new HashMap<>();
   private final Set<RangeStart> missedRanges = new HashSet<>();
   /** By the bound that it moves towards, the last miss of each walk of the current command. */
@@ -72,11 +75,21 @@ public final class Fetcher implements AutoCloseable {
     }
   }
 
+  private interface Call {
+    /** Throws a {@link LongValueException} if the first value is longer than allowed, and otherwise stops before such a value. */
+    void run(int maxValueBytes);
+  }
+
   private record RangeStart(Source source, Bytes key, KeyRange.Order order) {}
 
   private record LastMiss(Bytes start, long bytes) {}
 
   public Fetcher(RemoteReader engine, FetchLimits limits) {
+    this(engine, limits, new LongValueMemory(null, 0));
+  }
+
+  public Fetcher(RemoteReader engine, FetchLimits limits, LongValueMemory longValues) {
+    this.longValues = longValues;
     this.engine = engine;
     this.limits = limits;
     nextCommand();
@@ -122,7 +135,7 @@ public final class Fetcher implements AutoCloseable {
     if (batch == null || batch.size() == KEYS_PER_CALL) {
       Set<Bytes> keys = new LinkedHashSet<>();
       FetchedRows rows = rows(new Source(slot));
-      calls.add(() -> fetchKeys(slot, rows, keys.stream().map(Bytes::array).toList()));
+      calls.add(max -> fetchKeys(slot, rows, keys.stream().map(Bytes::array).toList(), max));
       keyBatches.put(slot, keys);
       batch = keys;
     }
@@ -142,7 +155,7 @@ public final class Fetcher implements AutoCloseable {
       long enough = minBytes + (MIN_RANGE_BYTES << doublings);
       long wanted = calls.isEmpty() ? withPagedGrowth(source, span, start, enough) : enough;
       FetchedRows rows = rows(source);
-      calls.add(() -> rows.fetchRange(span, () -> readRange(source, span, enough, wanted)));
+      calls.add(max -> rows.fetchRange(span, () -> readRange(source, span, enough, wanted, max)));
     }
   }
 
@@ -191,7 +204,7 @@ public final class Fetcher implements AutoCloseable {
   }
 
   private void callInParallel() {
-    Queue<Runnable> predicted = new ConcurrentLinkedQueue<>(calls.subList(1, calls.size()));
+    Queue<Call> predicted = new ConcurrentLinkedQueue<>(calls.subList(1, calls.size()));
     try (ExecutorService helpers = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 1; i < Math.min(calls.size(), PARALLEL_CALLS); i++) {
         helpers.execute(() -> fetchPredicted(predicted));
@@ -201,15 +214,26 @@ public final class Fetcher implements AutoCloseable {
   }
 
   private void callFirst() {
-    call(calls.getFirst(), fetches == 1 ? limits.firstCalls() : limits.calls());
+    int maxValueBytes = longValues.unreservedBytes();
+    while (true) {
+      try {
+        call(calls.getFirst(), fetches == 1 ? limits.firstCalls() : limits.calls(), maxValueBytes);
+        return;
+      } catch (LongValueException longer) {
+        maxValueBytes = longer.valueBytes();
+        if (!longValues.await(maxValueBytes, Duration.ofNanos(remainingNanos()))) {
+          throw error("the tenant's other commands hold too much memory; try again");
+        }
+      }
+    }
   }
 
-  private void fetchPredicted(Queue<Runnable> predicted) {
+  private void fetchPredicted(Queue<Call> predicted) {
     try {
-      for (Runnable next = predicted.poll(); next != null && hasRoom(); next = predicted.poll()) {
-        call(next, limits.calls());
+      for (Call next = predicted.poll(); next != null && hasRoom(); next = predicted.poll()) {
+        call(next, limits.calls(), longValues.unreservedBytes());
       }
-    } catch (StoreException e) {
+    } catch (StoreException | LongValueException e) {
       LOG.debug("Read-ahead stops: {}", e.getMessage());
       predicted.clear();
     }
@@ -219,7 +243,7 @@ public final class Fetcher implements AutoCloseable {
     return bytes.get() < stopAtBytes && limits.hasRoomForPredictions();
   }
 
-  private void call(Runnable call, Semaphore permits) {
+  private void call(Call call, Semaphore permits, int maxValueBytes) {
     try {
       if (remainingNanos() <= 0 || !permits.tryAcquire(remainingNanos(), TimeUnit.NANOSECONDS)) {
         throw error("the command's data did not arrive within " + limits.timeout().toSeconds() + " s");
@@ -229,7 +253,7 @@ public final class Fetcher implements AutoCloseable {
       throw error("the node is stopping");
     }
     try {
-      call.run();
+      call.run(maxValueBytes);
     } finally {
       permits.release();
     }
@@ -239,17 +263,21 @@ public final class Fetcher implements AutoCloseable {
     return deadlineNanos - System.nanoTime();
   }
 
-  private void fetchKeys(SlotState slot, FetchedRows rows, List<byte[]> keys) {
-    int done = 0;
-    do {
-      List<byte[]> rest = keys.subList(done, keys.size());
-      done += rows.fetchKeys(rest, () -> readKeys(slot, rest));
-    } while (done < keys.size() && hasRoom() && remainingNanos() > 0);
+  private void fetchKeys(SlotState slot, FetchedRows rows, List<byte[]> keys, int maxValueBytes) {
+    int done = rows.fetchKeys(keys, () -> readKeys(slot, keys, maxValueBytes));
+    try {
+      while (done < keys.size() && hasRoom() && remainingNanos() > 0) {
+        List<byte[]> rest = keys.subList(done, keys.size());
+        done += rows.fetchKeys(rest, () -> readKeys(slot, rest, longValues.unreservedBytes()));
+      }
+    } catch (LongValueException _) {
+      // The next attempt stops at that key, and reserves its value.
+    }
   }
 
-  private List<byte @Nullable []> readKeys(SlotState slot, List<byte[]> keys) {
+  private List<byte @Nullable []> readKeys(SlotState slot, List<byte[]> keys, int maxValueBytes) {
     List<byte @Nullable []> values = engine
-        .fetch(keys.stream().map(key -> Layout.key(slot.prefix(), key)).toList(), BYTES_PER_CALL);
+        .fetch(keys.stream().map(key -> Layout.key(slot.prefix(), key)).toList(), BYTES_PER_CALL, maxValueBytes);
     int kept = 0;
     while (kept < values.size() && (kept == 0 || limits.hasRoomForPredictions())
         && reserve(FetchedRows.bytes(keys.get(kept), values.get(kept)))) {
@@ -261,12 +289,20 @@ public final class Fetcher implements AutoCloseable {
     return values.subList(0, kept);
   }
 
-  private FetchedRows.Page readRange(Source source, Span span, long enoughBytes, long wantedBytes) {
+  private FetchedRows.Page readRange(Source source, Span span, long enoughBytes, long wantedBytes,
+      int maxValueBytes) {
     NavigableMap<byte[], byte[]> rows = new TreeMap<>(Layout.ORDER);
     long read = 0;
     try (EngineIterator iterator = engine.iterate(source.slot.prefix(), span.from(), span.to())) {
       for (span.seekFirst(iterator); iterator.valid(); span.step(iterator)) {
         byte[] key = iterator.key();
+        int unreserved = rows.isEmpty() ? maxValueBytes : longValues.unreservedBytes();
+        if (source.maxValueBytes > unreserved && iterator.valueLength() > unreserved) {
+          if (rows.isEmpty()) {
+            throw new LongValueException(iterator.valueLength());
+          }
+          return new FetchedRows.Page(span.through(span.ascends() ? rows.lastKey() : rows.firstKey()), rows);
+        }
         byte[] value = source.value(iterator);
         if (!reserve(FetchedRows.bytes(key, value))) {
           throw outOfMemory();
@@ -307,5 +343,6 @@ public final class Fetcher implements AutoCloseable {
     });
     sources.clear();
     limits.release(bytes.getAndSet(0));
+    longValues.release();
   }
 }

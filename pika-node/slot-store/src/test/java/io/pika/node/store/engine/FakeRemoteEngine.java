@@ -54,10 +54,16 @@ public final class FakeRemoteEngine implements StorageEngine, RemoteReader {
   }
 
   @Override
-  public List<byte @Nullable []> fetch(List<byte[]> keys, int enoughBytes) {
+  public List<byte @Nullable []> fetch(List<byte[]> keys, int enoughBytes, int maxValueBytes) {
     List<byte @Nullable []> values = new ArrayList<>();
     for (int bytes = 0; values.size() < keys.size() && bytes < enoughBytes;) {
       byte[] value = data.get(keys.get(values.size()));
+      if (value != null && value.length > maxValueBytes) {
+        if (values.isEmpty()) {
+          throw new LongValueException(value.length);
+        }
+        break;
+      }
       values.add(value);
       bytes += value == null ? 0 : value.length;
     }
@@ -68,7 +74,7 @@ public final class FakeRemoteEngine implements StorageEngine, RemoteReader {
   public byte @Nullable [] get(byte[] key) {
     return Arrays.equals(Layout.relative(key), Layout.HEADER_KEY)
         ? data.get(key)
-        : fetch(List.of(key), 1).getFirst();
+        : fetch(List.of(key), 1, Integer.MAX_VALUE).getFirst();
   }
 
   @Override

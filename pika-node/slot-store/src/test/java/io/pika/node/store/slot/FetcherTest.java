@@ -2,6 +2,7 @@ package io.pika.node.store.slot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.pika.node.store.StoreBench;
 import io.pika.node.store.api.CacheMissException;
@@ -14,6 +15,9 @@ import io.pika.node.store.engine.KeyReader;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memtable.Memtable;
+import io.pika.proxy.memory.Charge;
+import io.pika.proxy.memory.Holder;
+import io.pika.proxy.memory.TenantMemory;
 import java.time.Duration;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -110,6 +114,32 @@ class FetcherTest {
     }
     assertThat(slots.fetchLimits().usedBytes()).isZero();
     assertThat(slot.fetchedRows()).isEmpty();
+  }
+
+  @Test
+  void aLongValueIsFetchedOnlyWhenItsTenantHasRoomForIt() throws Exception {
+    flushRandomWrites();
+    try (EngineBatch batch = engine.newBatch()) {
+      batch.put(stored(KEYS + 20), new byte[4 << 20]);
+      batch.commit();
+    }
+    engine.missPercent = 100;
+    TenantMemory memory = new TenantMemory(32 << 20);
+    Charge others = memory.open(1, Holder.NOT_EVICTABLE);
+    others.set(30 << 20);
+
+    try (Fetcher fetcher = new Fetcher(engine, slots.fetchLimits(), new LongValueMemory(memory, 1))) {
+      KeyReader reader = new NonBlockingReader(engine, slot, fetcher);
+      assertThatThrownBy(() -> reader.get(stored(KEYS + 20))).isInstanceOf(CacheMissException.class);
+      Thread fetching = Thread.startVirtualThread(fetcher::fetch);
+      await().until(() -> memory.waits() == 1);
+      assertThat(slots.fetchLimits().usedBytes()).isZero();
+      others.close();
+      fetching.join();
+      assertThat(reader.get(stored(KEYS + 20))).hasSize(4 << 20);
+      assertThat(memory.usedBytes()).isEqualTo(8 << 20);
+    }
+    assertThat(memory.usedBytes()).isZero();
   }
 
   @Test
