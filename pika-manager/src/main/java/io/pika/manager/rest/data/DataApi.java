@@ -3,6 +3,9 @@ package io.pika.manager.rest.data;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
+import io.pika.core.memory.Charge;
+import io.pika.core.memory.Holder;
+import io.pika.core.memory.TenantMemory;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeRole;
@@ -15,13 +18,15 @@ import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.JsonFields;
 import io.pika.manager.rest.http.Route;
-import io.pika.manager.rest.http.TenantPermits;
 import io.pika.manager.rest.input.Lookup;
 import io.pika.manager.rest.job.StateChanges;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Comparator;
@@ -30,7 +35,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.util.RawValue;
 
 /**
  * Passes Redis commands to a gateway, for the data browser and the console's command line. It needs the operator role, which could also
@@ -45,9 +49,13 @@ public final class DataApi {
   /** Longer than the gateway's own limit, and shorter than the console's. */
   private static final Duration TIMEOUT = Duration.ofSeconds(28);
   private static final Duration READS_AUDITED_EVERY = Duration.ofMinutes(10);
+  /** A gateway's limit on its answer. */
+  private static final long ANSWER_BYTES = 2 << 20;
+  /** A body is held as JSON, as a tree and as a message. */
+  private static final int PER_BODY_BYTE = 8;
 
-  /** With the limits on bodies and on a gateway's answer, these bound the data in the heap. */
-  private final TenantPermits running = new TenantPermits(4, 16);
+  /** Of this size, every tenant's minimum is one request with a small body. */
+  private final TenantMemory memory = new TenantMemory(33 * ANSWER_BYTES);
   private final Cache<String, Boolean> auditedReaders = CacheBuilder.newBuilder().maximumSize(10_000)
       .expireAfterWrite(READS_AUDITED_EVERY).build();
 
@@ -64,11 +72,11 @@ public final class DataApi {
   private void run(Call call, Access access) throws InterruptedException {
     call.allowQuery();
     TableRecord table = Lookup.table(call);
-    if (!running.tryAcquire(call.caller().tenant())) {
-      call.answerHeader("Retry-After", "1");
-      throw new ApiError(429, "too_many_requests", "too many commands are running", "try again in a second");
-    }
-    try {
+    try (Charge charge = memory.open(call.caller().tenant(), Holder.NOT_EVICTABLE)) {
+      if (!charge.tryReserve(ANSWER_BYTES + PER_BODY_BYTE * bodyBytes(call), () -> {})) {
+        call.answerHeader("Retry-After", "1");
+        throw new ApiError(429, "too_many_requests", "too many commands are running", "try again in a second");
+      }
       CommandsOrder order = parse(call.body(MAX_BODY_BYTES)).setTable(table.id())
           .setReadOnly(access == Access.READ)
           .setAddress(call.caller().address()).build();
@@ -81,9 +89,15 @@ public final class DataApi {
       int gateway = gateway(call.term());
       audit(call, table, order);
       answer(call, call.term().orders().question(gateway, Order.newBuilder().setCommands(order), TIMEOUT));
-    } finally {
-      running.release(call.caller().tenant());
     }
+  }
+
+  /** The most that the body can have. */
+  private static long bodyBytes(Call call) {
+    String length = call.header("Content-Length");
+    return length != null && length.matches("\\d{1,9}")
+        ? Math.min(Long.parseLong(length), MAX_BODY_BYTES)
+        : MAX_BODY_BYTES;
   }
 
   private static CommandsOrder.Builder parse(JsonFields body) {
@@ -150,7 +164,14 @@ public final class DataApi {
     if (!commands.getError().isEmpty()) {
       throw ApiError.badRequest("commands_failed", commands.getError(), "");
     }
-    call.answer(200,
-        Call.object().putRawValue("results", new RawValue(commands.getResults().toStringUtf8())));
+    // Written here instead of after the handler, so that the answer is charged until the client has taken it.
+    try {
+      OutputStream out = call.answerStream("application/json");
+      out.write("{\"results\":".getBytes(StandardCharsets.US_ASCII));
+      commands.getResults().writeTo(out);
+      out.write('}');
+    } catch (IOException _) {
+      // The client has left.
+    }
   }
 }

@@ -246,9 +246,13 @@ public final class Call {
 
   /** For a body that is too large to build in memory. No error can be answered afterwards. */
   public Writer answerText(String contentType) {
-    Context context = exchange.context().status(200).contentType(contentType).header("Cache-Control",
-        "no-store");
-    return new BufferedWriter(new OutputStreamWriter(context.outputStream(), StandardCharsets.UTF_8));
+    return new BufferedWriter(new OutputStreamWriter(answerStream(contentType), StandardCharsets.UTF_8));
+  }
+
+  /** The same for bytes. */
+  public OutputStream answerStream(String contentType) {
+    return exchange.context().status(200).contentType(contentType).header("Cache-Control", "no-store")
+        .outputStream();
   }
 
   /** Answers with server-sent events, which are written until the handler returns. */

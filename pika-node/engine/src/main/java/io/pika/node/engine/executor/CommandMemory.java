@@ -1,11 +1,11 @@
 package io.pika.node.engine.executor;
 
+import io.pika.core.memory.Charge;
+import io.pika.core.memory.Holder;
+import io.pika.core.memory.TenantMemory;
 import io.pika.node.engine.spi.TaskReply;
 import io.pika.node.engine.spi.Verdict;
 import io.pika.node.store.api.TooMuchWorkException;
-import io.pika.proxy.memory.Charge;
-import io.pika.proxy.memory.Holder;
-import io.pika.proxy.memory.TenantMemory;
 import io.pika.proxy.protocol.Reply;
 import java.time.Duration;
 import java.util.Objects;

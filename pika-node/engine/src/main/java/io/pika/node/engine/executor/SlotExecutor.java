@@ -1,5 +1,6 @@
 package io.pika.node.engine.executor;
 
+import io.pika.core.memory.TenantMemory;
 import io.pika.node.engine.replay.ReplyLog;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.spi.Leadership;
@@ -23,7 +24,6 @@ import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.Notification;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.slot.LongValueMemory;
-import io.pika.proxy.memory.TenantMemory;
 import io.pika.proxy.protocol.Reply;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.pika.core.bytes.Bytes;
-import io.pika.proxy.memory.SharedCharge;
+import io.pika.core.memory.SharedCharge;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
 import java.util.List;

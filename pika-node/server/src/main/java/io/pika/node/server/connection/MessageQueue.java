@@ -1,12 +1,12 @@
 package io.pika.node.server.connection;
 
+import io.pika.core.memory.Charge;
+import io.pika.core.memory.Holder;
+import io.pika.core.memory.SharedCharge;
+import io.pika.core.memory.TenantMemory;
 import io.pika.node.notification.pubsub.ChannelKind;
 import io.pika.node.notification.pubsub.Message;
 import io.pika.node.server.session.Session;
-import io.pika.proxy.memory.Charge;
-import io.pika.proxy.memory.Holder;
-import io.pika.proxy.memory.SharedCharge;
-import io.pika.proxy.memory.TenantMemory;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,12 +1,12 @@
 package io.pika.node.server.connection;
 
+import io.pika.core.memory.TenantMemory;
 import io.pika.core.time.TimeoutClock;
 import io.pika.node.notification.pubsub.Subscriptions;
 import io.pika.node.server.stats.SlowLog;
 import io.pika.node.server.stats.Statistics;
 import io.pika.node.server.stats.StatsBatch;
 import io.pika.node.settings.OutputLimit;
-import io.pika.proxy.memory.TenantMemory;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Flag;

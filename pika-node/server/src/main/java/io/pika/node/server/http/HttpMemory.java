@@ -1,11 +1,11 @@
 package io.pika.node.server.http;
 
+import io.pika.core.memory.Charge;
+import io.pika.core.memory.Holder;
+import io.pika.core.memory.TenantMemory;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.ClientMemory;
 import io.pika.node.server.socket.ReadBuffers;
-import io.pika.proxy.memory.Charge;
-import io.pika.proxy.memory.Holder;
-import io.pika.proxy.memory.TenantMemory;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;

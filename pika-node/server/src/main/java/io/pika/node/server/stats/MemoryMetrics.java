@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.pika.proxy.memory.TenantMemory;
+import io.pika.core.memory.TenantMemory;
 
 /** The use of the budget that tenants share for requests, replies and results. */
 public record MemoryMetrics(TenantMemory memory) implements MeterBinder {

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.memory.TenantMemory;
 import io.pika.core.model.LoginToken;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.server.ServedNode;
-import io.pika.proxy.memory.TenantMemory;
 import io.pika.testkit.wire.HttpSocket;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.pika.core.memory.TenantMemory;
 import io.pika.node.command.RemoteSlot;
 import io.pika.node.engine.Engine;
 import io.pika.node.engine.spi.TaskReply;
@@ -16,7 +17,6 @@ import io.pika.node.server.stats.Statistics;
 import io.pika.node.server.stats.StatsBatch;
 import io.pika.node.store.InternalKeys;
 import io.pika.node.store.format.Layout;
-import io.pika.proxy.memory.TenantMemory;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.peer.PeerStatus;

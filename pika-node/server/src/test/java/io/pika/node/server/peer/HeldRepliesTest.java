@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.pika.proxy.memory.TenantMemory;
+import io.pika.core.memory.TenantMemory;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.PieceSource;

@@ -1,8 +1,8 @@
 package io.pika.node.store.slot;
 
-import io.pika.proxy.memory.Charge;
-import io.pika.proxy.memory.Holder;
-import io.pika.proxy.memory.TenantMemory;
+import io.pika.core.memory.Charge;
+import io.pika.core.memory.Holder;
+import io.pika.core.memory.TenantMemory;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.pika.proxy.memory;
+package io.pika.core.memory;
 
 /** The owner of a {@link Charge}, as eviction sees it. Its methods are called on any thread, and must not block. */
 public interface Holder {

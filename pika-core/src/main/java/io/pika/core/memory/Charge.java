@@ -1,4 +1,4 @@
-package io.pika.proxy.memory;
+package io.pika.core.memory;
 
 import java.time.Duration;
 import java.util.concurrent.Semaphore;

@@ -1,4 +1,4 @@
-package io.pika.proxy.memory;
+package io.pika.core.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

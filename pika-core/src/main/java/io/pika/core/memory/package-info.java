@@ -1,3 +1,3 @@
 /** Charges the memory of requests, replies and results to tenants, and holds back those that have the most. */
 @org.jspecify.annotations.NullMarked
-package io.pika.proxy.memory;
+package io.pika.core.memory;
