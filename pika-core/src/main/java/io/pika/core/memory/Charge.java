@@ -14,8 +14,7 @@ public final class Charge implements AutoCloseable {
   private volatile boolean closed;
   /** While it is in its account's queue: the size that it waits for. These three are guarded by the memory's lock. */
   long wantedBytes;
-  @Nullable
-  Runnable retry;
+  @Nullable Runnable retry;
   boolean notified;
 
   Charge(TenantMemory memory, Account account, Holder holder) {
@@ -33,7 +32,9 @@ public final class Charge implements AutoCloseable {
   }
 
   /** Whether it was closed or evicted. It then counts nothing, and gets no reservation. */
-  public boolean isClosed() { return closed; }
+  public boolean isClosed() {
+    return closed;
+  }
 
   /** Counts memory that is already allocated, or was freed. Growth beyond the budget evicts holders. A hot path. */
   public void set(long newBytes) {

@@ -87,10 +87,14 @@ public final class TenantMemory {
   }
 
   /** Whether every tenant has room. A hot path. */
-  public boolean isPlentiful() { return usedBytes.get() <= limitBytes / 2; }
+  public boolean isPlentiful() {
+    return usedBytes.get() <= limitBytes / 2;
+  }
 
   /** Whether eviction has not kept up with growth. Tenants without room should then start nothing at all. */
-  public boolean isExhausted() { return usedBytes.get() > limitBytes + limitBytes / 8; }
+  public boolean isExhausted() {
+    return usedBytes.get() > limitBytes + limitBytes / 8;
+  }
 
   /** The most that a charge can reserve while other tenants are active. */
   public long maxReservationBytes() {

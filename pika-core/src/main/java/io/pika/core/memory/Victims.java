@@ -35,8 +35,9 @@ final class Victims {
   }
 
   private static Deque<Sized<Charge>> evictable(List<Charge> charges) {
-    return new ArrayDeque<>(charges.stream().map(charge -> new Sized<>(charge, charge.holder.evictableBytes()))
-        .filter(each -> each.bytes > 0).sorted(Comparator.comparingLong(each -> -each.bytes)).toList());
+    return new ArrayDeque<>(
+        charges.stream().map(charge -> new Sized<>(charge, charge.holder.evictableBytes()))
+            .filter(each -> each.bytes > 0).sorted(Comparator.comparingLong(each -> -each.bytes)).toList());
   }
 
   /** Of each tenant above the minimum, the largest stalled holder, and more while it would keep more than the target. */
@@ -44,8 +45,11 @@ final class Victims {
     List<Charge> victims = new ArrayList<>();
     for (Sized<List<Charge>> tenant : tenants) {
       long left = tenant.bytes;
-      for (Sized<Charge> each : tenant.bytes > minimumBytes ? evictable(tenant.item) : List.<Sized<Charge>>of()) {
-        if ((left == tenant.bytes || left > targetBytes) && each.item.holder.stalledMs() >= TenantMemory.STALL_MS) {
+      for (Sized<Charge> each : tenant.bytes > minimumBytes
+          ? evictable(tenant.item)
+          : List.<Sized<Charge>>of()) {
+        if ((left == tenant.bytes || left > targetBytes)
+            && each.item.holder.stalledMs() >= TenantMemory.STALL_MS) {
           victims.add(each.item);
           left -= each.bytes;
         }

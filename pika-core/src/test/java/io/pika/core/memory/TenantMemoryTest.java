@@ -84,7 +84,8 @@ class TenantMemoryTest {
     Client first = new Client(1);
     Client second = new Client(1);
     Client other = new Client(2);
-    assertThat(List.of(first.reserve(20 * MB), second.reserve(1), other.reserve(20 * MB))).containsOnly(false);
+    assertThat(List.of(first.reserve(20 * MB), second.reserve(1), other.reserve(20 * MB)))
+        .containsOnly(false);
     large.charge.close();
     assertThat(notified).containsExactly(other, first);
     assertThat(second.reserve(1)).isFalse();

@@ -159,7 +159,8 @@ final class RehearsalNode implements Rehearsal.Sandbox {
     });
     ComputeParts parts = new ComputeParts(SELF, manager.topology(), executor.store(), executor, admission,
         commits, _ -> new EncryptingWal(new SampleWal(), keys, directory), storage, standbys, manager,
-        server::activity, server::idleWaits, server.pubSub()::isPublishing, server::isReplying, () -> 0, clock);
+        server::activity, server::idleWaits, server.pubSub()::isPublishing, server::isReplying, () -> 0,
+        clock);
     closing(new ComputeNode(parts, List.of(), () -> LOG.debug("the sample table has failed"))).start();
   }
 

@@ -316,7 +316,8 @@ final class Roles implements AutoCloseable {
         executor, path.admission(), path.commits(),
         group -> new EncryptingWal(wal.group(group), keys, settings.get(NodeSettings.DIR)), storage, standbys,
         new BatchedReports(manager, node.topology()),
-        node.server()::activity, node.server()::idleWaits, node.server().pubSub()::isPublishing, node.server()::isReplying,
+        node.server()::activity, node.server()::idleWaits, node.server().pubSub()::isPublishing,
+        node.server()::isReplying,
         node.peers().connections()::sum, node.clock());
     try (PeerPool peers = node.newPeerPool().get()) {
       WarmUp.run(parts, storage, peers);

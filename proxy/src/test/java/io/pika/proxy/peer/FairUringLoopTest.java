@@ -113,7 +113,8 @@ class FairUringLoopTest {
     CompletableFuture<Channel> accepted = new CompletableFuture<>();
     try {
       Channel server = new ServerBootstrap().group(transport.group()).channel(transport.serverSocket())
-          .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true).childHandler(new ChannelInboundHandlerAdapter() {
+          .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+          .childHandler(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext context, Object message) {
               ((ByteBuf) message).release();

@@ -75,7 +75,8 @@ public final class DataApi {
     try (Charge charge = memory.open(call.caller().tenant(), Holder.NOT_EVICTABLE)) {
       if (!charge.tryReserve(ANSWER_BYTES + PER_BODY_BYTE * bodyBytes(call), () -> {})) {
         call.answerHeader("Retry-After", "1");
-        throw new ApiError(429, "too_many_requests", "too many commands are running", "try again in a second");
+        throw new ApiError(429, "too_many_requests", "too many commands are running",
+            "try again in a second");
       }
       CommandsOrder order = parse(call.body(MAX_BODY_BYTES)).setTable(table.id())
           .setReadOnly(access == Access.READ)

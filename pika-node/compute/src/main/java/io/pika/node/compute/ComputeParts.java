@@ -30,7 +30,8 @@ public record ComputeParts(int self, Topology topology, Store store, SlotExecuto
     Admission admission,
     CommitQueues commits, IntFunction<Wal> wal, TableReads.Source storage, Standbys standbys, Manager manager,
     IntToLongFunction activity,
-    IntFunction<byte[]> idleWaits, IntPredicate isPublishing, IntPredicate isReplying, LongSupplier peerConnections,
+    IntFunction<byte[]> idleWaits, IntPredicate isPublishing, IntPredicate isReplying,
+    LongSupplier peerConnections,
     InstantSource clock) {
   /** The manager, as a compute node sees it. */
   public interface Manager {

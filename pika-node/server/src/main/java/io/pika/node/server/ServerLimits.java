@@ -50,7 +50,8 @@ final class ServerLimits {
     settings.onChange(NodeSettings.MAXCLIENTS, context.connections()::most);
     settings.onChange(NodeSettings.SLOWLOG_LOG_SLOWER_THAN, micros -> slowLog.threshold(micros));
     settings.onChange(NodeSettings.SLOWLOG_MAX_LEN, slowLog::maxLength);
-    settings.onChange(NodeSettings.MAXMEMORY_CLIENTS, _ -> context.memory().limitBytes(memoryLimit(settings)));
+    settings.onChange(NodeSettings.MAXMEMORY_CLIENTS,
+        _ -> context.memory().limitBytes(memoryLimit(settings)));
     settings.onChange(NodeSettings.PROTO_MAX_BULK_LEN, _ -> context.limits(limits(settings)));
     settings.onChange(NodeSettings.CLIENT_QUERY_BUFFER_LIMIT, _ -> context.limits(limits(settings)));
     settings.onChange(NodeSettings.CLIENT_OUTPUT_BUFFER_LIMIT, _ -> context.limits(limits(settings)));

@@ -46,7 +46,8 @@ public final class ConnectionQuotas {
       return error("tenant", tenant.limits());
     }
     if (tenantId != Tenant.DEFAULT_ID && (before == null || before.tenant != tenantId) && tenants
-        .getOrDefault(tenantId, 0) >= (long) PER_FREE_CONNECTION * (maxClients.getAsInt() - sessions.size())) {
+        .getOrDefault(tenantId,
+            0) >= (long) PER_FREE_CONNECTION * (maxClients.getAsInt() - sessions.size())) {
       return RESERVED;
     }
     if (table != null && (before == null || before.table != table.id())

@@ -279,7 +279,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     replies.endTurn();
     // What has not been run yet needs nothing that comes later; for the next request perhaps all had to be answered.
     if (stopped && !batch.isAway()
-        && (batch.isEmpty() ? mayGoOn() || streaks.deferred.isDue() : replies.hasRoomFor(batch.firstRequest()))) {
+        && (batch.isEmpty()
+            ? mayGoOn() || streaks.deferred.isDue()
+            : replies.hasRoomFor(batch.firstRequest()))) {
       pause.resumeAfterMs(0);
     }
     account();

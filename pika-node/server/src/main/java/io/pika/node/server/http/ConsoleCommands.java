@@ -148,7 +148,8 @@ public final class ConsoleCommands implements AutoCloseable {
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
       ByteBuf bytes = (ByteBuf) message;
       try {
-        if (client != null && Math.max(client.replyBytes(), client.heldBytes() + bytes.readableBytes()) > MAX_RESPONSE_BYTES) {
+        if (client != null && Math.max(client.replyBytes(),
+            client.heldBytes() + bytes.readableBytes()) > MAX_RESPONSE_BYTES) {
           refuseReply(JsonReplies.tooLarge(MAX_RESPONSE_BYTES));
           context.executor().execute(connection::cut);
         } else if (client != null && !answer.isDone()) {

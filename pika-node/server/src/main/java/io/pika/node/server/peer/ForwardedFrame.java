@@ -166,7 +166,8 @@ final class ForwardedFrame implements ForwardedBatches.Receiver {
     @SuppressWarnings("ReferenceEquality") // A script could return an equal error.
     public void done(Reply reply) {
       try {
-        replies[index] = reply == Tagged.SKIPPED ? null
+        replies[index] = reply == Tagged.SKIPPED
+            ? null
             : context.held.holdIfLarge(request, Objects.requireNonNull(command.request().command()), reply);
         if (PeerRequests.isUnconfirmed(context.leadership, request, reply)) {
           unconfirmed = true;

@@ -40,7 +40,8 @@ final class PeerFrames {
         while (!queue.isEmpty() && loop.executor().hasRoom() && !hasClient(round, queue.element().client())) {
           ForwardedFrame frame = queue.remove();
           round.add(frame);
-          if (room.getAsBoolean() && tasks.isIdle(frame.table(), frame.client()) && !observed.test(frame.table())) {
+          if (room.getAsBoolean() && tasks.isIdle(frame.table(), frame.client())
+              && !observed.test(frame.table())) {
             frame.addTo(loop.forwarded());
           }
         }

@@ -455,7 +455,9 @@ public final class PeerRequests implements PeerService {
         return;
       }
       Command command = request.command();
-      Reply reply = command != null && goesToClient(command) ? held.holdIfLarge(forwarded, command, made) : made;
+      Reply reply = command != null && goesToClient(command)
+          ? held.holdIfLarge(forwarded, command, made)
+          : made;
       if (reply instanceof Reply.InPieces(PieceSource source)) {
         longReplies.begin(source, forwarded.protocol(), answer);
         return;
@@ -470,7 +472,8 @@ public final class PeerRequests implements PeerService {
 
     /** A gateway reads the replies of transactions and of the parts of a split command, and so needs them whole. */
     private boolean goesToClient(Command command) {
-      return forwarded.client() != 0 && (command.scope() == Scope.KEY || command == Command.PKRUNAS)
+      return forwarded.client() != 0
+          && (command.scope() == Scope.KEY || command == Command.PKRUNAS || command == Command.KEYS)
           && (command.support() != Support.SPLIT || hasOneSlot.test(forwarded.table()));
     }
 

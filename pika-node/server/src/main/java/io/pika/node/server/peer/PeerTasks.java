@@ -63,7 +63,8 @@ final class PeerTasks {
    * @param room whether the peer takes what it is answered
    * @param dropped told of tasks that are not run because {@link #discard} came before
    */
-  PeerTasks(Engine engine, Executor loop, BooleanSupplier room, HeldReplies memory, Consumer<SlotTask> dropped) {
+  PeerTasks(Engine engine, Executor loop, BooleanSupplier room, HeldReplies memory,
+      Consumer<SlotTask> dropped) {
     this.memory = memory;
     this.engine = engine;
     this.loop = loop;
@@ -143,8 +144,9 @@ final class PeerTasks {
     Map<Integer, List<SlotTask>> byTable = new LinkedHashMap<>();
     all.forEach(task -> byTable.computeIfAbsent(task.table(), _ -> new ArrayList<>()).add(task));
     List<List<SlotTask>> tables = new ArrayList<>(byTable.values());
-    tables.sort(Comparator.<List<SlotTask>>comparingLong(own -> lastTurns.getOrDefault(own.getFirst().table(), 0L))
-        .thenComparingInt(List::size));
+    tables.sort(
+        Comparator.<List<SlotTask>>comparingLong(own -> lastTurns.getOrDefault(own.getFirst().table(), 0L))
+            .thenComparingInt(List::size));
     List<SlotTask> taken = new ArrayList<>(all.size());
     for (List<SlotTask> own : tables) {
       if (hasRoom(own)) {

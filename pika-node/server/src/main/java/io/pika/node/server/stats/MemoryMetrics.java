@@ -17,7 +17,8 @@ public record MemoryMetrics(TenantMemory memory) implements MeterBinder {
     Gauge.builder("pika.tenant.memory.largest.bytes", memory, MemoryMetrics::largestBytes)
         .description("The most of that memory that one tenant holds").register(registry);
     FunctionCounter.builder("pika.tenant.memory.waits", memory, TenantMemory::waits)
-        .description("Times that a request waited because its tenant held too much memory").register(registry);
+        .description("Times that a request waited because its tenant held too much memory")
+        .register(registry);
     FunctionCounter.builder("pika.tenant.memory.evictions", memory, TenantMemory::evictions)
         .description("Connections and replies that were dropped to free memory").register(registry);
   }

@@ -22,7 +22,8 @@ class ConnectionQuotasTest {
   @Test
   void tenantsThatLeakConnectionsLeaveSomeForTheOthers() {
     assertThat(List.of(leak(1), leak(2), leak(3))).containsExactly(900, 90, 9);
-    assertThat(quotas.acquire(new Session(false), 1, null).text()).startsWith("ERR max number of clients reached");
+    assertThat(quotas.acquire(new Session(false), 1, null).text())
+        .startsWith("ERR max number of clients reached");
     assertThat(quotas.acquire(new Session(false), 4, null)).isNull();
   }
 

@@ -94,7 +94,8 @@ class ClientMemoryTest {
   @Test
   void concurrentHttpPipelinesAreParsedInTurnAndAllSucceed() throws Exception {
     int port = node.listenForHttp();
-    String body = "[" + "[\"HSET\",\"h\",\"field\",\"a value of some length\"],".repeat(9_999) + "[\"HLEN\",\"h\"]]";
+    String body = "[" + "[\"HSET\",\"h\",\"field\",\"a value of some length\"],".repeat(9_999)
+        + "[\"HLEN\",\"h\"]]";
     Callable<String> client = () -> {
       try (HttpSocket http = new HttpSocket(port)) {
         return http.call(TOKEN, "/pipeline", body);

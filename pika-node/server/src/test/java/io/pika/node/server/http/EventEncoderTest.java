@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class EventEncoderTest {
   private static final List<byte[]> PARTS = List.of("a".getBytes(UTF_8), "\r\n".getBytes(UTF_8),
-      "é€😀".getBytes(UTF_8), "$5\r\n*".getBytes(UTF_8), new byte[]{(byte) 0xff}, new byte[]{(byte) 0xe2, (byte) 0x82},
+      "é€😀".getBytes(UTF_8), "$5\r\n*".getBytes(UTF_8), new byte[]{(byte) 0xff},
+      new byte[]{(byte) 0xe2, (byte) 0x82},
       new byte[]{(byte) 0x80});
 
   @Test
@@ -33,14 +34,16 @@ class EventEncoderTest {
       for (int message = 0; message < 3; message++) {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         random.ints(random.nextInt(12), 0, PARTS.size()).forEach(part -> content.writeBytes(PARTS.get(part)));
-        ReplyEncoder.write(Reply.array(List.of(Reply.bulk("message"), Reply.bulk(content.toByteArray()))), 2, resp);
+        ReplyEncoder.write(Reply.array(List.of(Reply.bulk("message"), Reply.bulk(content.toByteArray()))), 2,
+            resp);
         expected.append("data: message,")
             .append(content.toString(UTF_8).replace("\r", "\\r").replace("\n", "\\n")).append("\n\n");
       }
       EventEncoder encoder = new EventEncoder();
       ByteArrayOutputStream events = new ByteArrayOutputStream();
       while (resp.isReadable()) {
-        events.writeBytes(encoder.encode(resp.readSlice(Math.min(resp.readableBytes(), 1 + random.nextInt(9)))));
+        events.writeBytes(
+            encoder.encode(resp.readSlice(Math.min(resp.readableBytes(), 1 + random.nextInt(9)))));
       }
       assertThat(events.toByteArray()).as("round " + round).isEqualTo(expected.toString().getBytes(UTF_8));
       assertThat(encoder.isWithinEvent()).isFalse();

@@ -103,8 +103,9 @@ class FrameSimTest {
       PeerRequest request = new PeerRequest(RemoteSlot.TABLE, 0, 0, node.bench.epoch, PeerRequest.Order.NONE,
           2, 1000, frame, client, tag);
       node.loop.execute(() -> {
-        frames.add(new ForwardedFrame(new ForwardedFrame.Context(node.jobs, node.bench, tasks, longReplies, held),
-            request, answer));
+        frames.add(
+            new ForwardedFrame(new ForwardedFrame.Context(node.jobs, node.bench, tasks, longReplies, held),
+                request, answer));
         frames.run();
       });
       return answer.replies;

@@ -28,7 +28,8 @@ class HeldRepliesTest {
 
   private Reply hold(int table, int client, Command command, Reply reply) {
     return held.holdIfLarge(
-        new PeerRequest(table, 0, 0, 1, PeerRequest.Order.FIRST, 3, 1000, Unpooled.EMPTY_BUFFER, client, null),
+        new PeerRequest(table, 0, 0, 1, PeerRequest.Order.FIRST, 3, 1000, Unpooled.EMPTY_BUFFER, client,
+            null),
         command, reply);
   }
 

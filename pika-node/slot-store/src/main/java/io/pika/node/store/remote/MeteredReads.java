@@ -26,7 +26,8 @@ final class MeteredReads {
     this.reads = reads;
   }
 
-  List<TableReads.@Nullable Row> get(TableReads.At at, List<byte[]> keys, int enoughBytes, int maxValueBytes) {
+  List<TableReads.@Nullable Row> get(TableReads.At at, List<byte[]> keys, int enoughBytes,
+      int maxValueBytes) {
     List<TableReads.@Nullable Row> rows = call(
         () -> reads.get(at, keys, new TableReads.Limits(keys.size(), enoughBytes, maxValueBytes)));
     rows.forEach(this::count);

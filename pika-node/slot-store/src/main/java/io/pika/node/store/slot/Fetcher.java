@@ -277,7 +277,8 @@ public final class Fetcher implements AutoCloseable {
 
   private List<byte @Nullable []> readKeys(SlotState slot, List<byte[]> keys, int maxValueBytes) {
     List<byte @Nullable []> values = engine
-        .fetch(keys.stream().map(key -> Layout.key(slot.prefix(), key)).toList(), BYTES_PER_CALL, maxValueBytes);
+        .fetch(keys.stream().map(key -> Layout.key(slot.prefix(), key)).toList(), BYTES_PER_CALL,
+            maxValueBytes);
     int kept = 0;
     while (kept < values.size() && (kept == 0 || limits.hasRoomForPredictions())
         && reserve(FetchedRows.bytes(keys.get(kept), values.get(kept)))) {

@@ -38,7 +38,8 @@ public final class LongValueMemory {
     if (charge == null) {
       charge = budget.open(account, Holder.NOT_EVICTABLE);
     }
-    return charge.reserve(Math.min(charge.bytes() + (long) COPIES * valueBytes, budget.limitBytes() / 2), timeout);
+    return charge.reserve(Math.min(charge.bytes() + (long) COPIES * valueBytes, budget.limitBytes() / 2),
+        timeout);
   }
 
   void release() {
