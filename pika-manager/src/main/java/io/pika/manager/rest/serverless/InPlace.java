@@ -100,7 +100,7 @@ public record InPlace(@Nullable String keepAs, @Nullable String ttl, boolean dis
       return ReplacedStates.DISCARDED;
     }
     Lineage lineage = target.details().lineage();
-    return ttl == null && lineage != null && lineage.kind() == Lineage.Kind.BRANCH
+    return ttl == null && keepAs == null && lineage != null && lineage.kind() == Lineage.Kind.BRANCH
         ? lineage.expiresAtMs()
         : expiresAtMs(ttl, nowMs);
   }

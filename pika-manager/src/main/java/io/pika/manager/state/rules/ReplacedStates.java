@@ -11,6 +11,7 @@ import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobStep;
 import io.pika.manager.state.job.TaskState;
 import io.pika.manager.state.request.JobRequest;
+import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how long the tables live that restores in place set aside. The replaced states of one table form a chain: the lineage of each
@@ -61,7 +63,7 @@ public final class ReplacedStates {
 
   /**
    * Adds to a restore's job which replaced state it drops at its end, and marks that state. It is the new one if that was to be discarded.
-   * Otherwise it is the tenant's oldest, if the new one would exceed the table quota.
+   * Otherwise it is the tenant's oldest with a generated name, if the new one would exceed the table quota.
    *
    * @param job as it continues after the exchange, which the state does not have yet
    */
@@ -75,7 +77,9 @@ public final class ReplacedStates {
       return List.of(new Change.JobPut(job.with(job.task().with(
           Map.of(DROPS, job.heldTables().getFirst().toString(), TaskState.RESULT + "discarded", "true")))));
     }
-    Optional<TableRecord> surplus = surplus(state, restored.tenant(), job);
+    Optional<TableRecord> surplus = hasRoom(state, restored.tenant())
+        ? Optional.empty()
+        : oldestUnnamed(state, restored.tenant(), job.heldTables());
     if (surplus.isEmpty()) {
       return List.of(new Change.JobPut(job));
     }
@@ -85,18 +89,29 @@ public final class ReplacedStates {
             TaskState.RESULT + "dropped", TenantNames.localOf(oldest.name()))))));
   }
 
-  /** A state that somebody has named goes only when no other is left. */
-  private static Optional<TableRecord> surplus(StateView state, int tenant, JobRecord job) {
+  /** Refuses to keep one more replaced state of a table if that exceeds the table quota and no other state can be dropped. */
+  static @Nullable Refusal keepRefusal(StateView state, TableRecord target, Lineage restored) {
+    boolean exempt = restored.kind() == Lineage.Kind.RECOVERY || restored.expiresAtMs() == DISCARDED;
+    return exempt || hasRoom(state, target.tenant())
+        || oldestUnnamed(state, target.tenant(), List.of(target.id())).isPresent()
+            ? null
+            : Refusal.conflict("table_quota_exceeded",
+                "the table quota has no room for another replaced state",
+                "restore with --discard, or drop a table");
+  }
+
+  private static boolean hasRoom(StateView state, int tenant) {
     int quota = requireNonNull(state.tenant(tenant)).limits().tables();
-    if (quota == 0 || counted(state, tenant) < quota) {
-      return Optional.empty();
-    }
-    List<TableRecord> states = lasting(state, tenant).stream().filter(ReplacedStates::isReplaced).toList();
-    return states.size() < FREE
-        ? Optional.empty()
-        : states.stream().filter(table -> !job.heldTables().contains(table.id()))
-            .min(Comparator.comparing((TableRecord table) -> !hasGeneratedName(table))
-                .thenComparingLong(table -> lineage(table).atMs()).thenComparingInt(TableRecord::id));
+    return quota == 0 || counted(state, tenant) < quota
+        || lasting(state, tenant).stream().filter(ReplacedStates::isReplaced).count() < FREE;
+  }
+
+  /** A state that was named, renamed or swapped into a numbered database may be in use, so it is never chosen. */
+  private static Optional<TableRecord> oldestUnnamed(StateView state, int tenant, List<Integer> except) {
+    return lasting(state, tenant).stream()
+        .filter(table -> isReplaced(table) && hasGeneratedName(table) && !except.contains(table.id()))
+        .min(Comparator.comparingLong((TableRecord table) -> lineage(table).atMs())
+            .thenComparingInt(TableRecord::id));
   }
 
   /** Drops what {@link #planDrop} has chosen. A table that another job needs is left to expire. */
@@ -139,15 +154,14 @@ public final class ReplacedStates {
   /** The replaced states of a branch that expire with it, and so follow a change of its TTL. */
   public static List<TableRecord> expiringWith(StateView state, TableRecord branch) {
     Lineage own = branch.details().lineage();
-    if (own == null || own.replaced()) {
+    if (own == null || own.replaced() || own.expiresAtMs() == 0) {
       return List.of();
     }
     List<TableRecord> found = new ArrayList<>();
     Optional<TableRecord> next = previous(state, branch);
     while (next.isPresent()) {
       TableRecord table = next.get();
-      if (lineage(table).expiresAtMs() == own.expiresAtMs()
-          && (own.expiresAtMs() != 0 || hasGeneratedName(table))) {
+      if (lineage(table).expiresAtMs() == own.expiresAtMs()) {
         found.add(table);
       }
       next = previous(state, table);

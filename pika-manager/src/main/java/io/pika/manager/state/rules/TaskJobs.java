@@ -47,6 +47,10 @@ final class TaskJobs {
         : restore.lineage().expiresAtMs() == 0
             ? null
             : IdentityChanges.levelRefusal(state, "expiring branches");
+    TableRecord target = replaced == null ? null : state.table(Integer.parseInt(replaced));
+    if (refusal == null && target != null) {
+      refusal = ReplacedStates.keepRefusal(state, target, restore.lineage());
+    }
     if (refusal != null) {
       return new Decision.Rejected(refusal);
     }

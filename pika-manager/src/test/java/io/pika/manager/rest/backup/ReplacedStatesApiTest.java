@@ -60,9 +60,9 @@ final class ReplacedStatesApiTest {
 
   @Test
   void replacedStatesExpireWithTheirBranch() throws Exception {
-    reset("{}");
-    reset("{'keepAs':'named'}");
+    String earlier = reset("{}");
     acme.ok("PUT", "/tables/ci/ttl", "{'ttl':'1h'}");
+    reset("{'keepAs':'named'}");
     String inheriting = reset("{}");
     String own = reset("{'ttl':'never'}");
     reset("{'discard':true}");
@@ -74,7 +74,7 @@ final class ReplacedStatesApiTest {
     expireAfterHours(2);
     assertThat(names()).hasSize(7);
     expireAfterHours(4);
-    assertThat(names()).containsExactlyInAnyOrder("db0", "named", own);
+    assertThat(names()).containsExactlyInAnyOrder("db0", earlier, "named", own);
   }
 
   @Test
@@ -100,6 +100,20 @@ final class ReplacedStatesApiTest {
       assertThat(names()).hasSize(2 + ReplacedStates.FREE).contains("named").doesNotContain(oldest);
     }
     acme.refused("POST", "/tables/db0/branches", "{'name':'more'}", "table_quota_exceeded");
+  }
+
+  @Test
+  void theTableQuotaDropsNoStateThatWasNamedOrRenamed() throws Exception {
+    cluster.operator.ok("PUT", "/tenants/acme", "{'limits':{'tables':2}}");
+    acme.ok("POST", "/tables/" + reset("{}") + "/rename?wait=15", "{'name':'live'}");
+    for (int i = 1; i < ReplacedStates.FREE; i++) {
+      reset("{'keepAs':'named" + i + "'}");
+    }
+
+    acme.refused("POST", "/tables/ci/reset", "{}", "table_quota_exceeded");
+
+    reset("{'discard':true}");
+    assertThat(names()).hasSize(2 + ReplacedStates.FREE).contains("live", "named1");
   }
 
   @Test
