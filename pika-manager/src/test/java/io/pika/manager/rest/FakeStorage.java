@@ -40,6 +40,8 @@ public final class FakeStorage extends TableHistoryGrpc.TableHistoryImplBase imp
   public final NavigableMap<String, BucketTable> bucket = new ConcurrentSkipListMap<>();
   /** The outcome of calls that write. */
   public volatile Status writes = Status.OK;
+  /** False for a server of 0.3.0, which does not check tables. */
+  public volatile boolean checks = true;
   private final Server server;
 
   public FakeStorage() throws IOException {
@@ -63,7 +65,7 @@ public final class FakeStorage extends TableHistoryGrpc.TableHistoryImplBase imp
     if (admits(replies)) {
       bucket.computeIfPresent(request.getSourcePrefix(),
           (prefix, table) -> table.toBuilder().addRecoveredAs(request.getTargetPrefix()).build());
-      reply(replies, BranchReply.newBuilder()
+      reply(replies, BranchReply.newBuilder().setChecked(checks)
           .setCreated(DATA.toBuilder().setOriginTimeMs(request.getAtMs() == 0 ? NOW_MS : request.getAtMs()))
           .build());
     }

@@ -52,12 +52,21 @@ public final class StorageCalls {
 
   /** Checks that all objects of a table that was recovered from the bucket exist. Fails with DATA_LOSS if one does not. */
   public StoredState verifyRecovered(TableRecord table) {
-    return branch(table, repeatedRecovery(table).build()).getCreated();
+    return check(table, repeatedRecovery(table).build());
   }
 
   /** The same for a standby's table, whose missing copies of the primary's objects are also made. */
   public StoredState verifyCopies(TableRecord table) {
-    return branch(table, repeatedRecovery(table).setFollowMinWalEnd(0).build()).getCreated();
+    return check(table, repeatedRecovery(table).setFollowMinWalEnd(0).build());
+  }
+
+  private StoredState check(TableRecord table, BranchRequest request) {
+    BranchReply reply = branch(table, request);
+    if (!reply.getChecked()) {
+      throw NodeChannels
+          .unavailable("storage server " + owner(table) + " is too old to check tables; upgrade it");
+    }
+    return reply.getCreated();
   }
 
   /** For a target that is ready, the storage server only checks the result. */

@@ -205,6 +205,16 @@ final class BranchAndRecoveryApiTest {
   }
 
   @Test
+  void anAnswerWithoutACheckDoesNotCountAsOne() throws Exception {
+    storage.store("old/1/", described("cart"));
+    recover("{}");
+    storage.checks = false;
+
+    assertThat(refused("storage_unavailable", "DELETE", "/recovery?prefix=old/1/", "")).contains("too old");
+    assertThat(storage.bucket).containsKey("old/1/");
+  }
+
+  @Test
   void aPrefixWithNewerWritesThanItsRecoveredTableIsDeletedOnlyByForce() throws Exception {
     storage.store("old/1/", described("cart"));
     recover("{}");

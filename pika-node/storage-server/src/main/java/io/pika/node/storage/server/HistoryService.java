@@ -82,7 +82,8 @@ public final class HistoryService extends TableHistoryGrpc.TableHistoryImplBase 
       if (request.hasSourcePrefix() && target.state() == TableState.READY) {
         // Repeating a finished recovery checks its result.
         return created(
-            request.hasFollowMinWalEnd() ? seeder(target).verifyCopies() : seeder(target).verify());
+            request.hasFollowMinWalEnd() ? seeder(target).verifyCopies() : seeder(target).verify())
+            .toBuilder().setChecked(true).build();
       }
       try {
         BranchReply outcome = branchInto(target, request);
