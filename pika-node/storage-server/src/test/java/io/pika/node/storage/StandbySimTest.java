@@ -121,6 +121,20 @@ class StandbySimTest {
   }
 
   @Test
+  void droppingATableDeletesTheCopiesOfItsObjectsThatNoReferenceNeeds() throws Exception {
+    ModelTable copy = followedTable();
+    String needed = replica.keysEndingIn(".standby").getFirst();
+    String unused = needed.replace(".delta", "0.delta");
+    replica.objects.put(unused, new byte[1]);
+    promoted = true;
+
+    new RegionServer(blocks(replica), "primary", tables.getFirst()).drop();
+
+    assertThat(replica.objects).containsKey(needed).doesNotContainKey(unused);
+    standby(copy).assertLoadsTheModel();
+  }
+
+  @Test
   void aTruncatedObjectIsNotCopied() throws Exception {
     ModelTable copy = followedTable();
     replica.objects.remove(replica.keysEndingIn(".standby").getFirst());

@@ -3,6 +3,7 @@ package io.pika.node.storage.history;
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.cache.CopyName;
 import io.pika.node.storage.format.ObjectName;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,8 +92,14 @@ public final class GarbageCollector {
         return false;
       }
     }
+    // Listed before the references, which a standby writes first. In a replica, a reference may not have arrived yet.
+    List<String> copies = blocks.isReplica()
+        ? List.of()
+        : new Listing(blocks, prefix + CopyName.DIRECTORY).toList();
     Set<String> shared = references.sharedObjects(prefix).orElse(null);
     return shared != null && deleteData(prefix, Long.MAX_VALUE, shared::contains)
+        && deleteInBatch(copies.stream().flatMap(key -> CopyName.parse(key).stream())
+            .filter(copy -> !shared.contains(copy.original())).map(CopyName::key).toList())
         && releaseLinks(prefix, Set.of())
         && (!shared.isEmpty() || delete(tombstone(prefix)));
   }
