@@ -14,6 +14,8 @@ public final class FreeSpace {
   public static final long FOR_WRITES = 256L << 20;
   /** A directory of objects takes no large object that would leave less. */
   public static final long FOR_OBJECTS = 96L << 20;
+  /** Objects up to this size are not large: deletes and drops need them to free space. */
+  public static final int SMALL_OBJECT_BYTES = 256 << 10;
   /** Below this, serverless tables accept no deletes either. */
   public static final long FOR_DELETES = 80L << 20;
   /** Kept for trims, snapshots and metadata, without which nothing frees space. */

@@ -37,8 +37,6 @@ final class DirectoryObjectStore implements ObjectStore {
   private static final int LINK_ATTEMPTS = 10;
   /** The channel copies heap content into a direct buffer of this size, which its thread keeps. */
   private static final int WRITE_BYTES = 256 << 10;
-  /** Such objects may use the last space of the disk, because manifests and short deltas are needed to free any. */
-  private static final int SMALL_BYTES = 256 << 10;
 
   /**
    * What tells the store's volume from its empty mount point.
@@ -97,7 +95,7 @@ final class DirectoryObjectStore implements ObjectStore {
   }
 
   private boolean write(String key, ByteBuffer content) throws IOException {
-    if (content.remaining() > SMALL_BYTES
+    if (content.remaining() > FreeSpace.SMALL_OBJECT_BYTES
         && FreeSpace.of(root) - content.remaining() < FreeSpace.FOR_OBJECTS) {
       throw new IOException("No space left on device: its last " + (FreeSpace.FOR_OBJECTS >> 20)
           + " MB are kept for deletes");

@@ -187,6 +187,20 @@ class ImageTest {
   }
 
   @Test
+  void aFullMergeThatCannotFitGivesWayToASmallerOne() throws Exception {
+    for (int i = 0; i < 9; i++) {
+      fold(IntStream.range(0, 100));
+    }
+    var image = model.image.toBuilder().setLiveBytes(model.image.getRawBytes() * 2 / 5).build();
+    long roomBytes = Images.storedBytes(image) * 3 / 10;
+
+    assertThat(FoldPolicy.LOW_DISK.nextMerge(image, List.of()).orElseThrow().inputs()).hasSize(9);
+    assertThat(FoldPolicy.LOW_DISK.nextMerge(image, List.of(), roomBytes).orElseThrow().inputs()).hasSize(2);
+    var flushed = image.toBuilder().setLiveBytes(0).build();
+    assertThat(FoldPolicy.LOW_DISK.nextMerge(flushed, List.of(), 0).orElseThrow().inputs()).hasSize(9);
+  }
+
+  @Test
   void newLayersAreMergedDuringALongMerge() throws Exception {
     fold(IntStream.of(1));
     fold(IntStream.of(2));

@@ -211,6 +211,11 @@ public final class BlockStore {
     return cache.isStoreNearlyFull();
   }
 
+  /** The bytes that the store can still take; the maximum unless it is on this machine's disk. Never blocks. */
+  public long storeRoomBytes() {
+    return cache.storeRoomBytes();
+  }
+
   /** Frees idle buffers, and cached data if the disk is short of space. Call it about once a second. */
   public void sweep() {
     cache.sweep();

@@ -137,6 +137,13 @@ public final class DiskCache {
     return isBesideStore() && freeBytes < FreeSpace.FOR_WRITES;
   }
 
+  /** Never blocks. */
+  long storeRoomBytes() {
+    return isBesideStore()
+        ? Math.max(FreeSpace.SMALL_OBJECT_BYTES, freeBytes - FreeSpace.FOR_OBJECTS)
+        : Long.MAX_VALUE;
+  }
+
   /** Frees idle buffers, and as many files as the disk is short of. */
   void sweep() {
     buffers.sweep();

@@ -73,28 +73,39 @@ public enum FoldPolicy {
             .allMatch(delta -> delta.getWalEnd() - delta.getWalStart() < minTailBytes);
   }
 
+  /** The merge to start now in a store without a size limit, if any. */
+  public Optional<LayerMerge> nextMerge(Image image, List<LayerMerge> running) {
+    return nextMerge(image, running, Long.MAX_VALUE);
+  }
+
   /**
    * The merge to start now, if any. A second one may run on the layers that folds add during a long first one.
    *
    * @param running the merges that were started and are not yet applied to this image
+   * @param roomBytes what the store can still take; a larger merge would fail again and again, and keep smaller ones from running
    */
-  public Optional<LayerMerge> nextMerge(Image image, List<LayerMerge> running) {
+  public Optional<LayerMerge> nextMerge(Image image, List<LayerMerge> running, long roomBytes) {
     List<Layer> layers = Images.layers(image);
     if (layers.isEmpty() || running.size() > 1) {
       return Optional.empty();
     }
     if (!running.isEmpty()) {
       int newer = layers.indexOf(running.getFirst().inputs().getFirst());
-      return newer > layerLimit(image) ? Optional.of(cheapestMerge(image, newer)) : Optional.empty();
+      return newer > layerLimit(image)
+          ? Optional.of(cheapestMerge(image, newer, roomBytes))
+          : Optional.empty();
     }
     boolean mayHaveGarbage = layers.size() > 1 || layers.getFirst().getHasTombstones();
-    if (mayHaveGarbage && image.getRawBytes() > maxSpaceAmplification * Images.liveBytes(image)) {
+    if (mayHaveGarbage && image.getRawBytes() > maxSpaceAmplification * Images.liveBytes(image)
+        && (double) Images.storedBytes(image) * Images.liveBytes(image)
+            / image.getRawBytes() <= (double) roomBytes) {
       return Optional.of(new LayerMerge(image, 0, layers.size()));
     }
     if (layers.size() > layerLimit(image)) {
-      return Optional.of(cheapestMerge(image, layers.size()));
+      return Optional.of(cheapestMerge(image, layers.size(), roomBytes));
     }
     return IntStream.range(0, layers.size()).filter(at -> isSparse(layers.get(at)))
+        .filter(at -> layers.get(at).getStoredBytes() - layers.get(at).getUnusedBytes() <= roomBytes)
         .mapToObj(at -> new LayerMerge(image, at, at + 1)).findFirst();
   }
 
@@ -105,17 +116,19 @@ public enum FoldPolicy {
   }
 
   /** Chooses among the newest layers. Removing n layers makes room for about n * n / 2 folds, so that is weighed against the bytes. */
-  private static LayerMerge cheapestMerge(Image image, int newest) {
+  private static LayerMerge cheapestMerge(Image image, int newest, long roomBytes) {
     List<Layer> layers = Images.layers(image);
     double lowestCost = Double.MAX_VALUE;
     int bestFrom = 0;
     int bestLast = 1;
     for (int from = 0; from < newest; from++) {
       double bytes = layers.get(from).getRawBytes();
+      long storedBytes = layers.get(from).getStoredBytes();
       for (int last = from + 1; last < newest; last++) {
         bytes += layers.get(last).getRawBytes();
+        storedBytes += layers.get(last).getStoredBytes();
         double cost = bytes / ((last - from) * (last - from));
-        if (cost < lowestCost) {
+        if (cost < lowestCost && storedBytes <= roomBytes) {
           lowestCost = cost;
           bestFrom = from;
           bestLast = last;

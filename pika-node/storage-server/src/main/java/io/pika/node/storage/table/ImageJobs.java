@@ -93,7 +93,8 @@ final class ImageJobs {
       start(current, null, names -> fold(current, names));
     }
     List<LayerMerge> running = jobs.stream().flatMap(job -> Stream.ofNullable(job.merge)).toList();
-    LayerMerge merge = policy.nextMerge(current.getImage(), running).orElse(null);
+    LayerMerge merge = policy.nextMerge(current.getImage(), running, table.blocks.storeRoomBytes())
+        .orElse(null);
     if (merge != null) {
       start(current, merge, names -> merge.run(table.blocks, names, paced(WorkKind.MERGE)));
     } else if (running.isEmpty()) {
