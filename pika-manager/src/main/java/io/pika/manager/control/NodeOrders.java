@@ -40,6 +40,7 @@ public final class NodeOrders implements Ballot {
   private static final long SENT_ANEW_NANOS = Duration.ofSeconds(2).toNanos();
   /** Requests wait meanwhile: rather later than for long. Where followers are slow, twice as long each time. */
   private static final int FIRST_PATIENCE_MS = 40;
+  private static final long FULL_LINE_POLL_MS = 5;
   private static final int LONGEST_PATIENCE_MS = 320;
   /** Slots that a process is given to lead at once: few at first, while it is not warm, then twice as many each time. */
   static final int FIRST_PORTION = 1;
@@ -58,6 +59,11 @@ public final class NodeOrders implements Ballot {
   /** Where orders to one process go; must not block, and may drop what cannot be sent. */
   public interface Line {
     void send(Order order);
+
+    /** Whether an order would be dropped now, because earlier ones have not left. */
+    default boolean isFull() {
+      return false;
+    }
 
     /** The term is over; the node opens another line, to whoever leads then. */
     void end();
@@ -224,16 +230,27 @@ public final class NodeOrders implements Ballot {
   public @Nullable OrderAnswer question(int node, Order.Builder question, Duration patience)
       throws InterruptedException {
     CompletableFuture<OrderAnswer> answer = new CompletableFuture<>();
-    if (!question(node, question, answer)) {
+    long deadline = System.nanoTime() + patience.toNanos();
+    if (!questionWhenNotFull(node, question, answer, deadline)) {
       return null;
     }
     try {
-      return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+      return answer.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException | ExecutionException silent) {
       return null;
     } finally {
       answer.cancel(false);
     }
+  }
+
+  /** A question is sent only once, so it waits while a large one before it fills the line. */
+  private synchronized boolean questionWhenNotFull(int node, Order.Builder question,
+      CompletableFuture<OrderAnswer> answer, long deadlineNanos) throws InterruptedException {
+    while (attendants.get(node) instanceof Attendant attendant && attendant.line != null
+        && attendant.line.isFull() && deadlineNanos - System.nanoTime() > 0) {
+      wait(FULL_LINE_POLL_MS);
+    }
+    return question(node, question, answer);
   }
 
   /**

@@ -74,6 +74,9 @@ final class NodeLine implements StreamObserver<NodeWord>, NodeOrders.Line {
   }
 
   @Override
+  public boolean isFull() { return !out.isReady() && !out.isCancelled(); }
+
+  @Override
   public void onError(Throwable broken) {
     leave();
   }

@@ -132,7 +132,8 @@ final class PeerClient {
         ? pending.hasShare
         : requests <= shared.options().maxInFlight()
             && (bytes <= shared.options().maxInFlightBytes() || requests == 1);
-    if (!fits) {
+    // Such a request frees memory that the others may be waiting for, and each reply has at most one.
+    if (!fits && !PeerOperation.isAboutLongReply(request.command())) {
       shared.stats().overloaded().increment();
       loop.execute(() -> failUnsent(pending, PeerOutcome.NotSent.Cause.OVERLOADED));
       return;

@@ -1,11 +1,14 @@
 package io.pika.proxy.peer;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.pika.core.bytes.Bytes;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.Request;
 import java.nio.ByteBuffer;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,6 +136,13 @@ public sealed interface PeerOperation {
 
   private static Request blocking(String name, Bytes ticket, Bytes command, boolean probe) {
     return probe ? request(name, ticket, command, Bytes.of("PROBE")) : request(name, ticket, command);
+  }
+
+  /** Whether these bytes are a {@link NextPiece} or a {@link DiscardReply}. */
+  static boolean isAboutLongReply(ByteBuf command) {
+    return Stream.of(new NextPiece(0), new DiscardReply(0)).map(operation -> operation.encode().raw())
+        .anyMatch(sample -> sample.readableBytes() == command.readableBytes() && ByteBufUtil.equals(sample, 0,
+            command, command.readerIndex(), sample.indexOf(0, sample.writerIndex(), (byte) 0)));
   }
 
   private static Request request(String name, Bytes... arguments) {

@@ -8,9 +8,6 @@ import java.util.Map;
  * flood the connection always leave room for another. Thread-safe.
  */
 final class TableShares {
-  /** Of the connection's bytes. The node holds them in memory while it delays the table. */
-  private static final int BYTES_DIVISOR = 4;
-
   private final PeerOptions options;
   private final Map<Integer, Share> tables = new HashMap<>();
   private int requests;
@@ -28,8 +25,7 @@ final class TableShares {
   /** False if the table has its share. Its only request is always taken. */
   synchronized boolean tryAdd(int table, int size) {
     Share share = tables.computeIfAbsent(table, _ -> new Share());
-    long maxBytes = Math.min(options.maxInFlightBytes() / BYTES_DIVISOR,
-        options.maxInFlightBytes() - bytes - size);
+    long maxBytes = options.maxInFlightBytes() - bytes - size;
     if (share.requests > 0
         && (share.requests >= options.maxInFlight() - requests || share.bytes + size > maxBytes)) {
       return false;

@@ -30,9 +30,16 @@ class TableSharesTest {
   }
 
   @Test
-  void aTableHoldsAQuarterOfTheBytesButItsOnlyRequestMayBeLarger() {
+  void aTableHoldsHalfOfTheBytesButItsOnlyRequestMayBeLarger() {
     int eighth = (int) (options.maxInFlightBytes() / 8);
-    assertThat(flood(1, eighth)).isEqualTo(2);
+    assertThat(flood(1, eighth)).isEqualTo(4);
     assertThat(flood(2, 4 * eighth)).isOne();
+  }
+
+  @Test
+  void onlyTheRequestsThatFreeALongReplyAreExempt() {
+    assertThat(PeerOperation.isAboutLongReply(new PeerOperation.NextPiece(-7).encode().raw())).isTrue();
+    assertThat(PeerOperation.isAboutLongReply(new PeerOperation.DiscardReply(7).encode().raw())).isTrue();
+    assertThat(PeerOperation.isAboutLongReply(new PeerOperation.ExtendLease().encode().raw())).isFalse();
   }
 }

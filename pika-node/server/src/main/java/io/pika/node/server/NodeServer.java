@@ -103,7 +103,6 @@ import io.pika.node.server.stats.SlowLog;
 import io.pika.node.server.stats.Statistics;
 import io.pika.node.server.stats.StatsBatch;
 import io.pika.node.settings.NodeSettings;
-import io.pika.node.store.Store;
 import io.pika.node.store.api.KeyEvent;
 import io.pika.node.store.api.Notification;
 import io.pika.proxy.activation.Activator;
@@ -183,11 +182,11 @@ public final class NodeServer implements AutoCloseable {
     this.meters = new Meters(parts.topology(), new Meters.Options(settings.get(NodeSettings.METERING),
         settings.get(NodeSettings.THROTTLE_MAX_DELAY)), parts.nanoTime());
     this.memory = new TenantMemory(ServerLimits.memoryLimit(settings));
-    this.held = new HeldReplies(memory, new WorkerShares(parts.topology(), parts.self())::shareOf,
-        parts.nanoTime());
+    WorkerShares shares = new WorkerShares(parts.topology(), parts.self());
+    this.held = new HeldReplies(memory, shares::shareOf, parts.nanoTime());
     this.pauses = new ClientPauses(parts.nanoTime());
     this.users = new TableUsers(parts.topology());
-    pools.shareBy(new WorkerShares(parts.topology(), parts.self())::shareOf);
+    pools.shareBy(shares::shareOf);
     this.accessLog = new AclLog(parts.clock());
     this.slowLog = new SlowLog(settings.get(NodeSettings.SLOWLOG_LOG_SLOWER_THAN),
         settings.get(NodeSettings.SLOWLOG_MAX_LEN));
@@ -203,7 +202,8 @@ public final class NodeServer implements AutoCloseable {
     this.libraries = new TableLibraries(parts.topology(), runner.libraries());
     this.scriptCache = new ScriptCache(new ScriptOwners(parts.topology(), connections::scopes),
         Runtime.getRuntime().maxMemory());
-    Scripts scripts = new Scripts(scriptCache, runner, this::slots, libraries,
+    Scripts scripts = new Scripts(scriptCache, runner, id -> TableSlots.of(parts.topology().table(id)),
+        libraries,
         new ScriptAuthorizer(users, accessLog, statistics), new ScriptAudience(pubSub, this::monitors));
     this.scripting = scriptingCommands(runner);
     this.longReplies = new LongReplies(() -> settings.get(NodeSettings.LONG_REPLY_BYTES), pools.pieces);
@@ -293,10 +293,6 @@ public final class NodeServer implements AutoCloseable {
   private boolean mayHoldTransactions(int table) {
     Table known = parts.topology().table(table);
     return known == null || known.slots() > 1 || known.tenant() != Tenant.DEFAULT_ID;
-  }
-
-  private TableSlots slots(int table) {
-    return TableSlots.of(parts.topology().table(table));
   }
 
   private Dispatcher dispatcher(Scripts scripts) {
@@ -437,18 +433,19 @@ public final class NodeServer implements AutoCloseable {
   public void start() {
     crossSlot.start();
     ports.server.keepSweeping(parts.timer(), () -> {
-      parts.engine().store().ifPresent(this::closeUnreadSnapshots);
       memory.evictStalled();
-      held.closeUnread(parts.settings().get(NodeSettings.LONG_REPLY_TIMEOUT).plus(LOST_PATIENCE));
+      closeUnreadReplies();
       observers.tick();
       expiryWakes.tick();
     });
   }
 
   /** Whoever reads for a client gives up by then; this is for those that are lost. */
-  private void closeUnreadSnapshots(Store store) {
+  private void closeUnreadReplies() {
     Duration patience = parts.settings().get(NodeSettings.LONG_REPLY_TIMEOUT).plus(LOST_PATIENCE);
-    int closed = store.snapshots().closeUnread(patience.toNanos());
+    held.closeUnread(patience);
+    int closed = parts.engine().store().map(store -> store.snapshots().closeUnread(patience.toNanos()))
+        .orElse(0);
     if (closed > 0) {
       LOG.warn("Abandoned unread long replies (replies: {}, idle for {} s)", closed, patience.toSeconds());
     }

@@ -21,6 +21,7 @@ public final class WorkingSet implements AutoCloseable {
   private final Store store;
   private final RemoteReader engine;
   private final Fetcher fetcher;
+  private final LongValueMemory longValues;
   private final long seed = ThreadLocalRandom.current().nextLong();
   private long scriptTimeMs;
 
@@ -31,6 +32,7 @@ public final class WorkingSet implements AutoCloseable {
 
   public WorkingSet(Store store, LongValueMemory longValues) {
     this.store = store;
+    this.longValues = longValues;
     this.engine = (RemoteReader) store.engine();
     this.fetcher = new Fetcher(engine, store.slots().fetchLimits(), longValues);
   }
@@ -102,6 +104,11 @@ public final class WorkingSet implements AutoCloseable {
   /** A command has finished. The next one gets its own deadline. */
   public void nextCommand() {
     fetcher.nextCommand();
+  }
+
+  /** Whether it holds some of its tenant's memory for long values. */
+  public boolean hasReservation() {
+    return longValues.isReserved();
   }
 
   /** Whether it should not take on data for further commands. */

@@ -53,6 +53,14 @@ public final class CommandMemory {
     }
   }
 
+  /** The same for a command that has another reservation. It is never stopped, because commands that hold and wait can deadlock. */
+  void count(long bytes) {
+    if (memory != null && bytes > UNCHARGED_BYTES) {
+      charge = charge == null ? memory.open(account, Holder.NOT_EVICTABLE) : charge;
+      charge.set(Math.max(charge.bytes(), Math.min(bytes, memory.limitBytes() / 8)));
+    }
+  }
+
   /** Whether {@link #require} has stopped the command. */
   public boolean isShort() { return wantedBytes > 0; }
 

@@ -42,6 +42,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,8 +128,9 @@ final class Execution {
       checkLeadership(tasks, refused);
       Batch batch = data == null ? store.batch() : data.batch();
       if (memory != null) {
-        batch.watchRows(touchedBytes -> memory
-            .require(Math.min(touchedBytes, MAX_RESULT_BYTES) + EFFECT_COPIES * batch.effectBytes()));
+        LongConsumer holds = data != null && data.hasReservation() ? memory::count : memory::require;
+        batch.watchRows(touchedBytes -> holds
+            .accept(Math.min(touchedBytes, MAX_RESULT_BYTES) + EFFECT_COPIES * batch.effectBytes()));
       }
       return execute(tasks, refused, replies, noWrites, steps, lease, batch);
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError bug) {

@@ -47,6 +47,11 @@ public final class FrameProgress {
         && (previous[command] == NONE || replies[previous[command]] != null);
   }
 
+  /** Of the commands that have run. */
+  public long replyBytes() {
+    return replyBytes.get();
+  }
+
   /** The reply is on the heap, and stays the caller's. */
   public void finish(int command, Reply reply) {
     replies[command] = reply;

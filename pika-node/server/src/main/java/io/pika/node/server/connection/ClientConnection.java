@@ -208,7 +208,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   private void takeTurn() {
     replies.beginTurn();
     batchTable = batch.isEmpty() ? null : batchTable;
-    streaks.deferred.routeIfDue();
+    streaks.deferred.route(ending);
     if (!ending) {
       process();
     }
@@ -457,7 +457,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   private void end() {
     ending = true;
     input.drop();
-    streaks.deferred.routeAll();
+    streaks.deferred.route(true);
   }
 
   /** Closes now; nothing more is sent. Any thread. */

@@ -37,6 +37,8 @@ public final class ClientMemory implements Holder {
   private final ClientInput input;
   private final Channel channel;
   private final Runnable retry = this::retryReading;
+  /** A client that sends before it reads may never take its replies unless its requests are read. */
+  private final Runnable whenRoom = this::resumeSoon;
   /** Null while the connection holds too little to be counted. */
   private @Nullable Charge charge;
   private boolean closed;
@@ -121,7 +123,7 @@ public final class ClientMemory implements Holder {
 
   /** Whether more may be written to the client. If not, the connection is resumed when it may. */
   boolean maySend() {
-    if (hasRoom() || connection.replies().unsentBytes() == 0) {
+    if (hasRoom() || connection.replies().unsentBytes() == 0 || memory.hasRoom(charge().tenant(), whenRoom)) {
       return true;
     }
     resumeAfterFlush();
@@ -150,9 +152,10 @@ public final class ClientMemory implements Holder {
     }
   }
 
-  /** From now on a {@link Translator} controls the reading, and reserves what it reads. */
+  /** From now on a {@link Translator} or a relay controls the reading, and bounds what it reads. */
   public void leaveReadingToTranslator() {
     isTranslated = true;
+    awaitsRest = false;
   }
 
   /** Starts or stops reading the socket. A hot path. */
@@ -225,11 +228,16 @@ public final class ClientMemory implements Holder {
     }
   }
 
+  private void resumeSoon() {
+    later(connection::drained);
+  }
+
   private void retryReading() {
     later(() -> EventLoopBatcher.guarded(connection, ClientConnection::updateAutoRead));
   }
 
-  private void later(Runnable work) {
+  /** Any thread. */
+  void later(Runnable work) {
     try {
       channel.eventLoop().execute(work);
     } catch (RejectedExecutionException stopping) {

@@ -33,17 +33,9 @@ final class DeferredRequests {
         && connection.channel().isWritable() && connection.memory().maySend();
   }
 
-  void routeIfDue() {
-    if (isDue()) {
-      route(connection.memory().hasRoom() ? groupSize : 1);
-    }
-  }
-
-  void routeAll() {
-    route(places.size());
-  }
-
-  private void route(int count) {
+  /** Routes the next group if it is due, or all if the connection takes no more turns. */
+  void route(boolean all) {
+    int count = all ? places.size() : !isDue() ? 0 : connection.memory().hasRoom() ? groupSize : 1;
     for (int i = 0; i < count && !places.isEmpty(); i++) {
       PendingReply place = places.remove();
       dispatcher.runNow(connection, place.request(), place);

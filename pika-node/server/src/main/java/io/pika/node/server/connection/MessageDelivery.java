@@ -65,6 +65,7 @@ final class MessageDelivery {
     if (!hasAny()) {
       return;
     }
+    queue.writing();
     boolean hasStopped = connection.replies().write(queue, maxBytes);
     connection.memory().update();
     if (!connection.replies().isWithinMessage()) {

@@ -59,9 +59,11 @@ final class OutputLimiter {
             + " read replies sooner, request less at a time, or give the node more memory",
         client.address(), client.outputBytes());
     server.statistics().connectionsCut.increment();
-    client.cut();
-    // The connection ends behind all that its loop has to do, and hundreds of others may fill the heap until then.
-    client.onLoop(client.replies()::close);
+    // Never within a write of this connection, which may be what has exceeded the budget.
+    client.memory().later(() -> {
+      client.cut();
+      client.replies().close();
+    });
   }
 
   /** Called when the channel is full, and each second. */

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   private static final int CHUNK_BYTES = 64 << 10;
+  private static final int FIRST_PIECE_BYTES = 256 << 10;
   private static final int FIRST_BYTES = 512;
   private static final int MOST_ROOM_PER_BYTE = 4;
   private static final int MOST_AT_ONCE = 32;
@@ -172,11 +173,12 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
     return ownBytes + othersBytes.get();
   }
 
-  /** The same in memory: a reply in pieces has none yet, and stands for more than all others. Any thread, which may see an older figure. */
+  /** The same in memory: a reply in pieces has at most its first piece. Any thread, which may see an older figure. */
   long waitingBytes() {
     long held = heldBytes();
     // To the nearest: a reply may leave a moment before it is counted.
-    return Math.max(0, held - Math.round((double) held / ReplySize.IN_PIECES) * ReplySize.IN_PIECES);
+    long inPieces = Math.round((double) held / ReplySize.IN_PIECES);
+    return Math.max(0, held - inPieces * (ReplySize.IN_PIECES - FIRST_PIECE_BYTES));
   }
 
   /** Bytes that the socket has not taken. Any thread. */
@@ -517,9 +519,10 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   }
 
   private void writeOut() {
-    if (out != null) {
-      channel.write(out, channel.voidPromise());
-      out = null;
+    ByteBuf full = out;
+    out = null;
+    if (full != null) {
+      channel.write(full, channel.voidPromise());
     }
   }
 

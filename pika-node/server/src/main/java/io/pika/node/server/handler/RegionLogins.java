@@ -83,6 +83,7 @@ public final class RegionLogins {
       guard.forget(connection);
     }
     connection.session().enter(Session.NO_TABLE, null);
+    connection.memory().leaveReadingToTranslator();
     Splice.join((SocketChannel) connection.channel(), home,
         connection.moveInputTo(Unpooled.buffer().writeBytes(login)));
   }

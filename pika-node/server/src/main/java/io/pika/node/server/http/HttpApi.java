@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.util.ReferenceCountUtil;
 import io.pika.core.memory.TenantMemory;
 import io.pika.core.topology.Topology;
 import io.pika.node.engine.executor.Workers;
@@ -56,6 +57,10 @@ public final class HttpApi implements ClientServer.Protocol, MeterBinder {
         .setMaxChunkSize(64 << 10)) {
       @Override
       public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
+        if (http.discardsInput()) {
+          ReferenceCountUtil.release(bytes);
+          return;
+        }
         http.reading();
         super.channelRead(context, bytes);
       }

@@ -103,6 +103,11 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
     deadlineNanos = api.nanoTime() + next.nanos;
   }
 
+  /** No further request will be served, so decoding what the client still sends would only take time from others. */
+  boolean discardsInput() {
+    return state == State.CLOSING || (isLast && state.compareTo(State.BODY) > 0);
+  }
+
   /** Bytes have arrived, which may be too few to decode. */
   void reading() {
     if (state == State.IDLE) {

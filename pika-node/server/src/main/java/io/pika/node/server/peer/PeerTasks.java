@@ -2,6 +2,7 @@ package io.pika.node.server.peer;
 
 import io.pika.node.engine.Engine;
 import io.pika.node.engine.spi.Verdict;
+import io.pika.node.engine.task.FrameProgress;
 import io.pika.node.engine.task.RunResult;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.TaskOwner;
@@ -152,10 +153,18 @@ final class PeerTasks {
       if (hasRoom(own)) {
         taken.addAll(own);
       } else {
-        heldBack.put(own.getFirst().table(), own);
+        own.forEach(task -> (endsFrame(task)
+            ? taken
+            : heldBack.computeIfAbsent(task.table(), _ -> new ArrayList<>())).add(task));
       }
     }
     return taken;
+  }
+
+  /** A frame's replies free their memory only when all its tasks have ended, so these must not wait for that memory. */
+  private static boolean endsFrame(SlotTask task) {
+    FrameProgress frame = task.frame();
+    return frame != null && frame.replyBytes() >= HeldReplies.PIECE_BYTES;
   }
 
   /** Transaction steps have their own connection, and may release what others wait for. */
@@ -205,7 +214,7 @@ final class PeerTasks {
     }
     for (SlotTask task : tasks) {
       Verdict why = refused.get(slot(task));
-      List<SlotTask> ofTable = heldBack.getOrDefault(task.table(), ready);
+      List<SlotTask> ofTable = endsFrame(task) ? ready : heldBack.getOrDefault(task.table(), ready);
       if (!isOrdered(task)) {
         ofTable.add(task);
       } else if (why != null) {

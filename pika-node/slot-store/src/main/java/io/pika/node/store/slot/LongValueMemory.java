@@ -42,6 +42,8 @@ public final class LongValueMemory {
         timeout);
   }
 
+  public boolean isReserved() { return charge != null && charge.bytes() > 0; }
+
   void release() {
     if (charge != null) {
       charge.close();
