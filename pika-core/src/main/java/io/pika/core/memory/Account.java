@@ -18,6 +18,7 @@ final class Account {
   /** The one charge that may grow beyond the tenant's share, until it has shrunk to half of {@link #overdraftBytes}. */
   volatile @Nullable Charge overdraft;
   volatile long overdraftBytes;
+  int ticksWithoutGrant;
 
   Account(int tenant) {
     this.tenant = tenant;

@@ -28,10 +28,12 @@ public final class TenantMemory {
   public static final long STALL_MS = 5_000;
   /** The part of the budget that every tenant may hold. */
   private static final int MINIMUM_DIVISOR = 32;
-  /** The part by which those minimums may exceed the budget. */
+  /** The part by which those minimums, and bytes that two charges count for a moment, may exceed the budget. */
   private static final int EXCESS_DIVISOR = 4;
   /** A charge beyond its tenant's share may be this many times what it leaves free. */
   private static final int OVERDRAFT_FACTOR = 4;
+  /** After this many calls of {@link #evictStalled}, a tenant whose waiters hold its memory gets an overdraft in any case. */
+  private static final int MAX_TICKS_WITHOUT_GRANT = 3;
   /** Above the budget, holders are examined after each growth by this part of it. */
   private static final int SCAN_DIVISOR = 64;
 
@@ -93,7 +95,7 @@ public final class TenantMemory {
 
   /** Whether eviction has not kept up with growth. Tenants without room should then start nothing at all. */
   public boolean isExhausted() {
-    return usedBytes.get() > limitBytes + limitBytes / 8;
+    return usedBytes.get() > ceilingBytes() + limitBytes / 8;
   }
 
   /** The most that a charge can reserve while other tenants are active. */
@@ -163,6 +165,7 @@ public final class TenantMemory {
       charge.account.overdraftBytes = bytes;
       charge.account.overdraft = charge;
     }
+    charge.account.ticksWithoutGrant = 0;
     charge.update(bytes);
     return true;
   }
@@ -178,7 +181,10 @@ public final class TenantMemory {
     Charge current = charge.account.overdraft;
     long others = usedBytes.get() - charge.bytes();
     boolean isAlone = others <= limitBytes / MINIMUM_DIVISOR && bytes <= limitBytes;
-    return (current == null || current.equals(charge))
+    // Bytes move from one charge to the next, as from a command to its reply. Overdrafts in a row would otherwise fill the budget.
+    boolean isFree = current == null && (charge.account.bytes.get() - charge.bytes() <= limitBytes / 2
+        || charge.account.ticksWithoutGrant >= MAX_TICKS_WITHOUT_GRANT);
+    return (isFree || charge.equals(current))
         && (isAlone || bytes <= OVERDRAFT_FACTOR * (limitBytes - others - bytes));
   }
 
@@ -202,10 +208,14 @@ public final class TenantMemory {
         endOverdraft(charge);
       }
       wake();
-    } else if (usedBytes.get() > limitBytes && grownBytes.addAndGet(change) >= limitBytes / SCAN_DIVISOR) {
+    } else if (usedBytes.get() > ceilingBytes() && grownBytes.addAndGet(change) >= limitBytes / SCAN_DIVISOR) {
       grownBytes.set(0);
-      evict(Victims.beyond(limitBytes, usedBytes.get(), snapshot()));
+      evict(Victims.beyond(ceilingBytes(), usedBytes.get(), snapshot()));
     }
+  }
+
+  private long ceilingBytes() {
+    return limitBytes + limitBytes / EXCESS_DIVISOR;
   }
 
   private synchronized void endOverdraft(Charge charge) {
@@ -266,9 +276,13 @@ public final class TenantMemory {
 
   /** Call it about once a second. */
   public void evictStalled() {
+    synchronized (this) {
+      waiting.stream().filter(account -> !account.queue.isEmpty()).forEach(account -> account.ticksWithoutGrant++);
+    }
     if (anyWaiting || isExhausted()) {
       evict(Victims.stalled(limitBytes / MINIMUM_DIVISOR, limitBytes / 4, snapshot()));
     }
+    wake();
   }
 
   private synchronized List<Victims.Sized<List<Charge>>> snapshot() {

@@ -73,6 +73,19 @@ class TenantMemoryTest {
   }
 
   @Test
+  void aTenantBeyondHalfGetsNoOverdraftUntilItHasMadeNoProgress() {
+    holding(1, 90 * MB);
+    Client next = new Client(1);
+    assertThat(next.reserve(20 * MB)).isFalse();
+    for (int second = 0; second < 3; second++) {
+      assertThat(notified).isEmpty();
+      memory.evictStalled();
+    }
+    assertThat(notified).containsExactly(next);
+    assertThat(next.reserve(20 * MB)).isTrue();
+  }
+
+  @Test
   void aClientThatIsAloneMayHaveTheWholeBudget() {
     assertThat(new Client(1).reserve(160 * MB)).isTrue();
   }
@@ -113,8 +126,8 @@ class TenantMemoryTest {
       many.add(holding(1, 10 * MB));
     }
     assertThat(single.evicted).isFalse();
-    assertThat(many).filteredOn(client -> client.evicted).hasSize(7);
-    assertThat(memory.usedBytes()).isEqualTo(170 * MB);
+    assertThat(many).filteredOn(client -> client.evicted).hasSize(3);
+    assertThat(memory.usedBytes()).isEqualTo(210 * MB);
   }
 
   @Test

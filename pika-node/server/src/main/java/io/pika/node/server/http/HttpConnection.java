@@ -43,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class HttpConnection extends ChannelDuplexHandler implements Translator {
   private static final int MAX_PIPELINED_PARTS = 512;
+  /** Reading stops at the first such part, unless the client has closed its side. */
+  private static final int MAX_PIPELINED_BYTES = 256 << 10;
   /** Replies beyond this size are reserved before more of them are fetched. */
   private static final int UNRESERVED_REPLY_BYTES = 128 << 10;
   /** The index of the channel's user-defined writability that stops the replies. */
@@ -123,7 +125,7 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
     }
     if (state == State.CLOSING || state.compareTo(State.BODY) <= 0) {
       take((HttpObject) message);
-    } else if (isLast || pipelined.size() == MAX_PIPELINED_PARTS) {
+    } else if (isLast || pipelined.size() == MAX_PIPELINED_PARTS || pipelinedBytes() > MAX_PIPELINED_BYTES) {
       // Clients repeat the pipelined requests that a closed connection has not answered.
       isLast = true;
       ReferenceCountUtil.release(message);
@@ -131,6 +133,14 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
       pipelined.add((HttpObject) message);
       context.channel().config().setAutoRead(false);
     }
+  }
+
+  private int pipelinedBytes() {
+    int bytes = 0;
+    for (HttpObject part : pipelined) {
+      bytes += part instanceof HttpContent content ? content.content().readableBytes() : 0;
+    }
+    return bytes;
   }
 
   /** The {@link RespClient} ends each of its own writes. */

@@ -15,6 +15,8 @@ import io.pika.proxy.protocol.ReplyEncoder;
 import io.pika.proxy.protocol.ReplySize;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +41,8 @@ public final class HeldReplies {
   private final IntUnaryOperator accountOf;
   private final LongSupplier nanoTime;
   private final Set<Held> open = ConcurrentHashMap.newKeySet();
+  /** By table. */
+  private final Map<Integer, Charge> delayed = new HashMap<>();
 
   /** The operator gives the account of a table. */
   public HeldReplies(TenantMemory memory, IntUnaryOperator accountOf, LongSupplier nanoTime) {
@@ -53,6 +57,21 @@ public final class HeldReplies {
   }
 
   boolean isPlentiful() { return memory.isPlentiful(); }
+
+  /** Counts a reply while it waits for the commit: its size at the start, and the negated size at the end. */
+  void delayed(int table, long change) {
+    if (Math.abs(change) >= PIECE_BYTES) {
+      synchronized (delayed) {
+        Charge charge = delayed.computeIfAbsent(table,
+            _ -> memory.open(accountOf.applyAsInt(table), Holder.NOT_EVICTABLE));
+        charge.set(charge.bytes() + change);
+        if (charge.bytes() == 0) {
+          delayed.remove(table);
+          charge.close();
+        }
+      }
+    }
+  }
 
   /** Takes over a reply that goes to a client unchanged, and returns it either as it is or in pieces. */
   Reply holdIfLarge(PeerRequest request, Command command, Reply reply) {

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class PeerTasks {
   private static final Logger LOG = LoggerFactory.getLogger(PeerTasks.class);
   /** Of one turn, after which the connection reads again. */
-  private static final int MAX_BATCH = 1_024;
+  private static final int MAX_BATCH = 512;
 
   private final Engine engine;
   private final Executor loop;
@@ -50,6 +50,8 @@ final class PeerTasks {
   /** While there is a backlog: the turn in which each table was last served. */
   private final Map<Integer, Long> lastTurns = new HashMap<>();
   private long turns;
+  /** The backlog waits for one scheduled turn. If every arrival began another, they would queue in front of the next read. */
+  private boolean isTurnDue;
   /** {@linkplain #lane Lanes} of which tasks are away, with those that wait behind them. */
   private final Map<Long, List<SlotTask>> away = new HashMap<>();
   /** Slots of which a task has been refused in this turn. */
@@ -85,7 +87,7 @@ final class PeerTasks {
   void goOn() {
     RunResult.Stop stopped = RunResult.Stop.NO;
     resumeTables();
-    while (!ready.isEmpty() && (discarded || mayGoOn(stopped))) {
+    while (!ready.isEmpty() && (discarded || (!isTurnDue && mayGoOn(stopped)))) {
       List<SlotTask> all = takeReady();
       if (all.isEmpty()) {
         break;
@@ -105,7 +107,11 @@ final class PeerTasks {
     }
     refused.clear();
     if (!ready.isEmpty() && (stopped == RunResult.Stop.TURN_OVER || holdsUpAFrame(stopped))) {
-      later(this::goOn);
+      isTurnDue = true;
+      later(() -> {
+        isTurnDue = false;
+        goOn();
+      });
     }
   }
 
@@ -183,12 +189,14 @@ final class PeerTasks {
   /** A task's reply waits. Returns what {@link #answered} wants. Any thread. */
   long waits(int table, Reply reply) {
     long counted = allWaiting.add(reply);
+    memory.delayed(table, counted);
     return counted == 0 ? 0 : waiting(table).add(counted);
   }
 
   /** Any thread. */
   void answered(int table, long counted) {
     if (counted > 0) {
+      memory.delayed(table, -counted);
       allWaiting.remove(counted);
       waiting(table).remove(counted);
     }

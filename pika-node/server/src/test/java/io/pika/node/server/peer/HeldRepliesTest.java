@@ -90,6 +90,14 @@ class HeldRepliesTest {
   }
 
   @Test
+  void aLargeReplyIsChargedWhileItWaitsForTheCommit() {
+    held.delayed(1, 20 * MB);
+    assertThat(held.hasRoom(1, () -> {})).isFalse();
+    held.delayed(1, -20 * MB);
+    assertThat(memory.usedBytes()).isZero();
+  }
+
+  @Test
   void aReplyThatNobodyAsksForEndsWithItsTimeout() {
     value(1, 1, MB);
     held.closeUnread(Duration.ofMinutes(1));
