@@ -208,7 +208,8 @@ public final class TenantMemory {
         endOverdraft(charge);
       }
       wake();
-    } else if (usedBytes.get() > ceilingBytes() && grownBytes.addAndGet(change) >= limitBytes / SCAN_DIVISOR) {
+    } else if (usedBytes.get() > ceilingBytes()
+        && grownBytes.addAndGet(change) >= limitBytes / SCAN_DIVISOR) {
       grownBytes.set(0);
       evict(Victims.beyond(ceilingBytes(), usedBytes.get(), snapshot()));
     }
@@ -277,7 +278,8 @@ public final class TenantMemory {
   /** Call it about once a second. */
   public void evictStalled() {
     synchronized (this) {
-      waiting.stream().filter(account -> !account.queue.isEmpty()).forEach(account -> account.ticksWithoutGrant++);
+      waiting.stream().filter(account -> !account.queue.isEmpty())
+          .forEach(account -> account.ticksWithoutGrant++);
     }
     if (anyWaiting || isExhausted()) {
       evict(Victims.stalled(limitBytes / MINIMUM_DIVISOR, limitBytes / 4, snapshot()));

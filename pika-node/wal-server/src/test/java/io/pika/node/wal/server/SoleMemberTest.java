@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,7 +103,7 @@ final class SoleMemberTest {
     ByteString record = TestRecords.record(writer, 0, 1, 100);
     WalCommand command = WalCommand.newBuilder().setTable(writer.table()).setAppend(record)
         .setWriter(WalWriter.newBuilder().setEpoch(writer.epoch()).setId(writer.id())).build();
-    return cluster.server(1).onlyMembers()
-        .execute(WalExecuteRequest.newBuilder().setGroup(1).setCommand(command).build()).join();
+    return Objects.requireNonNull(cluster.server(1).onlyMembers()
+        .execute(WalExecuteRequest.newBuilder().setGroup(1).setCommand(command).build())).join();
   }
 }
