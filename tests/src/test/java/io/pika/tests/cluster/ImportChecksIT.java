@@ -22,6 +22,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -46,7 +47,7 @@ final class ImportChecksIT {
   @ParameterizedTest
   @EnumSource
   void aCodisProxyYieldsAllKeys(Backend backend, TestCluster cluster) throws IOException {
-    ImportTarget table = ImportTarget.create(cluster, "codis-" + backend.ordinal(), directory);
+    ImportTarget table = ImportTarget.create(cluster, "codis-" + backend.name().toLowerCase(Locale.ROOT), directory);
     try (FakeCodis codis = new FakeCodis(backend)) {
       assertThat(table.run(0, codis.url(), "--dry-run")).contains("found 600 keys");
       for (String mode : List.of("", " --scan")) {

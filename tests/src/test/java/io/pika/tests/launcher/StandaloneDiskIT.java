@@ -8,7 +8,6 @@ import io.pika.cli.local.Ports;
 import io.pika.testkit.disk.LoopDisk;
 import io.pika.testkit.process.AdminApi;
 import io.pika.testkit.process.Pause;
-import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;

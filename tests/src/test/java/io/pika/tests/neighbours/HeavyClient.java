@@ -34,8 +34,9 @@ final class HeavyClient implements ReplyScanner.Listener {
   private final List<ByteBuffer> heads;
   private final ByteBuffer[] output = new ByteBuffer[2];
   private State state = State.CLOSED;
+  @SuppressWarnings("NullAway.Init") // These two are set when it connects.
   private SelectionKey key;
-  private ReplyScanner scanner;
+  @SuppressWarnings("NullAway.Init") private ReplyScanner scanner;
   private int turn;
   private int missingReplies;
   private @Nullable String refusal;

@@ -38,9 +38,10 @@ class NeighbourLoadIT {
   private final List<Cell> cells = Stream.concat(Cells.matrix().stream(), Cells.scenarios().stream())
       .filter(cell -> SELECTED.test(cell.name())).toList();
   private final List<Tenant> heavy = new ArrayList<>();
+  @SuppressWarnings("NullAway.Init") // These three are set when the deployment has started.
   private Tenant quietTenant;
-  private Report report;
-  private Load load;
+  @SuppressWarnings("NullAway.Init") private Report report;
+  @SuppressWarnings("NullAway.Init") private Load load;
 
   NeighbourLoadIT(@TempDir Path temporary) {
     this.deployment = new Deployment(temporary);
@@ -126,7 +127,7 @@ class NeighbourLoadIT {
         leakConnections(quiet);
       }
     } catch (AssertionError ended) {
-      report.fail(running, ended.getMessage());
+      report.fail(running, String.valueOf(ended.getMessage()));
     } finally {
       report.summarize(alone.latencies());
     }

@@ -1,6 +1,7 @@
 package io.pika.tests.serverless;
 
 import static io.pika.testkit.process.ServerlessCluster.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.testkit.process.AdminApi;
@@ -147,7 +148,7 @@ class StandbyDataIT {
   }
 
   private void continueFromTheStandby(String table, Instant claimed) throws IOException {
-    List<Version> versions = tables.remove(table);
+    List<Version> versions = requireNonNull(tables.remove(table));
     int required = (int) versions.stream().filter(version -> version.acknowledged().isBefore(claimed))
         .count();
     if (required > 0 || standby.api().get(TestCluster.path(table)).isGood()) {
@@ -235,11 +236,11 @@ class StandbyDataIT {
     try (RespConnection client = connect(primary, table)) {
       Replies.awaitSuccess(client, command.toArray(String[]::new));
     }
-    tables.get(table).add(new Version(Instant.now(), contents));
+    requireNonNull(tables.get(table)).add(new Version(Instant.now(), contents));
   }
 
   private Map<String, String> newest(String table) {
-    return tables.get(table).getLast().contents();
+    return requireNonNull(tables.get(table)).getLast().contents();
   }
 
   private static Map<String, String> read(ServerlessCluster cluster, String table) throws IOException {
@@ -279,7 +280,7 @@ class StandbyDataIT {
 
   private ServerlessCluster startCluster() {
     ServerlessCluster cluster = RegionPair.prepare();
-    started.add(cluster::close);
+    started.add(cluster);
     return cluster.startAll();
   }
 

@@ -1,5 +1,6 @@
 package io.pika.node.storage;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -83,7 +84,7 @@ class StandbySimTest {
       // A planned switch: everything arrives.
       replicate(_ -> true);
       follow();
-      tables.forEach(table -> assertThat(copies.get(table.id).copyOfSlots()).isEqualTo(table.copyOfSlots()));
+      tables.forEach(table -> assertThat(requireNonNull(copies.get(table.id)).copyOfSlots()).isEqualTo(table.copyOfSlots()));
     }
     promoted = true;
     readCopies();
@@ -155,17 +156,17 @@ class StandbySimTest {
     follow();
 
     assertThat(bucket.keysEndingIn(".pack")).isNotEmpty();
-    assertThat(copies.get(table.id).copyOfSlots()).isEqualTo(table.copyOfSlots());
+    assertThat(requireNonNull(copies.get(table.id)).copyOfSlots()).isEqualTo(table.copyOfSlots());
     readCopies();
   }
 
   private ModelTable followedTable() throws StorageException {
     ModelTable table = create();
     write(table);
-    owners.get(table.id).uploader.upload();
+    requireNonNull(owners.get(table.id)).uploader.upload();
     replicate(_ -> true);
     follow();
-    return copies.get(table.id);
+    return requireNonNull(copies.get(table.id));
   }
 
   private void step() throws StorageException {
@@ -173,7 +174,7 @@ class StandbySimTest {
     switch (random.nextInt(14)) {
       case 0, 1, 2 -> {
         write(table);
-        owners.get(table.id).uploader.upload();
+        requireNonNull(owners.get(table.id)).uploader.upload();
       }
       case 3 -> settle(table);
       case 4 -> {
@@ -213,7 +214,7 @@ class StandbySimTest {
 
   /** Suspends the table, which folds and merges it, and collects what has left the retention window. */
   private void settle(ModelTable table) throws StorageException {
-    owners.get(table.id).settle(clockMs - RETENTION_MS);
+    requireNonNull(owners.get(table.id)).settle(clockMs - RETENTION_MS);
   }
 
   private void branchOrDrop(ModelTable table) throws StorageException {
@@ -221,16 +222,16 @@ class StandbySimTest {
       drop(table);
       return;
     }
-    RegionServer owner = owners.get(table.id);
+    RegionServer owner = requireNonNull(owners.get(table.id));
     owner.uploader.upload();
-    var _ = new TableSeeder(owners.get(add(table.branch(nextId++, clockMs)).id).table).branch(
+    var _ = new TableSeeder(requireNonNull(owners.get(add(table.branch(nextId++, clockMs)).id)).table).branch(
         new TableSeeder.Origin(owner.table.storage().prefix(), owner.table.fetchManifest(),
             TableSeeder.LATEST, clockMs));
   }
 
   private void drop(ModelTable table) throws StorageException {
     tables.remove(table);
-    owners.remove(table.id).drop();
+    requireNonNull(owners.remove(table.id)).drop();
   }
 
   private void replicate(Predicate<String> arrives) {
@@ -244,7 +245,7 @@ class StandbySimTest {
   private void follow() throws StorageException {
     for (int id : List.copyOf(copies.keySet())) {
       if (!owners.containsKey(id)) {
-        standby(copies.remove(id)).drop();
+        standby(requireNonNull(copies.remove(id))).drop();
       }
     }
     for (ModelTable table : tables) {
@@ -256,7 +257,7 @@ class StandbySimTest {
     int id = nextId++;
     RegionServer server = standby(new ModelTable(id, wal));
     TableSeeder seeder = new TableSeeder(server.table);
-    String prefix = owners.get(table.id).table.storage().prefix();
+    String prefix = requireNonNull(owners.get(table.id)).table.storage().prefix();
     Manifest arrived;
     try {
       arrived = seeder.arrived(prefix,
@@ -265,7 +266,7 @@ class StandbySimTest {
       assertThat(pending).as("objects are late: %s", incomplete).isNotEmpty();
       return;
     }
-    ModelTable old = copies.get(table.id);
+    ModelTable old = requireNonNull(copies.get(table.id));
     if (arrived.getWalEnd() > (old == null ? 0 : old.extent().end())) {
       copies.put(table.id, table.branch(id, seeder.follow(prefix, arrived).getTimeMs()));
       if (old != null) {

@@ -1,5 +1,6 @@
 package io.pika.node.server.auth;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.Tenant;
@@ -22,7 +23,7 @@ class ConnectionQuotasTest {
   @Test
   void tenantsThatLeakConnectionsLeaveSomeForTheOthers() {
     assertThat(List.of(leak(1), leak(2), leak(3))).containsExactly(900, 90, 9);
-    assertThat(quotas.acquire(new Session(false), 1, null).text())
+    assertThat(requireNonNull(quotas.acquire(new Session(false), 1, null)).text())
         .startsWith("ERR max number of clients reached");
     assertThat(quotas.acquire(new Session(false), 4, null)).isNull();
   }
