@@ -6,6 +6,7 @@ import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 
@@ -14,13 +15,16 @@ import java.util.concurrent.ThreadFactory;
  * then: a timer of the kernel's is set and taken back each time, which is a twentieth of what a single request costs.
  */
 class SleepingLoop extends SingleThreadIoEventLoop {
+  /** Netty runs tasks for up to a second before it reads a socket, and pipelined HTTP requests can keep each other going as tasks. */
+  private static final long MAX_TASKS_MS = 2;
+
   /** The constructor of this class, or of a subclass. */
   interface Maker {
     SleepingLoop make(IoEventLoopGroup parent, Executor thread, IoHandlerFactory handlers);
   }
 
   SleepingLoop(IoEventLoopGroup parent, Executor thread, IoHandlerFactory handlers) {
-    super(parent, thread, handlers);
+    super(parent, thread, handlers, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), MAX_TASKS_MS);
   }
 
   static EventLoopGroup group(int threads, ThreadFactory factory, IoHandlerFactory handlers, Maker loops) {

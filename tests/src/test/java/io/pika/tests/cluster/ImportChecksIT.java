@@ -47,7 +47,8 @@ final class ImportChecksIT {
   @ParameterizedTest
   @EnumSource
   void aCodisProxyYieldsAllKeys(Backend backend, TestCluster cluster) throws IOException {
-    ImportTarget table = ImportTarget.create(cluster, "codis-" + backend.name().toLowerCase(Locale.ROOT), directory);
+    ImportTarget table = ImportTarget.create(cluster, "codis-" + backend.name().toLowerCase(Locale.ROOT),
+        directory);
     try (FakeCodis codis = new FakeCodis(backend)) {
       assertThat(table.run(0, codis.url(), "--dry-run")).contains("found 600 keys");
       for (String mode : List.of("", " --scan")) {

@@ -84,7 +84,8 @@ class StandbySimTest {
       // A planned switch: everything arrives.
       replicate(_ -> true);
       follow();
-      tables.forEach(table -> assertThat(requireNonNull(copies.get(table.id)).copyOfSlots()).isEqualTo(table.copyOfSlots()));
+      tables.forEach(table -> assertThat(requireNonNull(copies.get(table.id)).copyOfSlots())
+          .isEqualTo(table.copyOfSlots()));
     }
     promoted = true;
     readCopies();
