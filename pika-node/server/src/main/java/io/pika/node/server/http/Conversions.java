@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 /** Converts between JSON and RESP for one connection: small texts at once, and large ones on a worker, so that the event loop goes on. */
 final class Conversions {
   private static final Logger LOG = LoggerFactory.getLogger(Conversions.class);
-  private static final int MAX_INLINE_BYTES = 32 << 10;
+  private static final int MAX_INLINE_BYTES = 4 << 10;
 
   /** May run on any thread. */
   interface Conversion<T> {
