@@ -10,10 +10,12 @@ import io.pika.manager.plan.HandOver;
 import io.pika.manager.state.request.LeadershipRequest;
 import io.pika.manager.state.request.LeadershipRequest.SlotSpan;
 import io.pika.manager.state.request.Request.Voter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class NodeOrdersTest {
@@ -63,6 +65,27 @@ class NodeOrdersTest {
   private void attend() {
     orders.attends(LEADER.node(), LEADER.process(), line);
     orders.attends(HEIR.node(), HEIR.process(), line);
+  }
+
+  @Test
+  void aQuestionWaitsWhileTheLineIsFull() throws InterruptedException {
+    AtomicInteger fullChecks = new AtomicInteger(3);
+    orders.attends(LEADER.node(), LEADER.process(), new NodeOrders.Line() {
+      @Override
+      public boolean isFull() { return fullChecks.getAndDecrement() > 0; }
+
+      @Override
+      public void send(Order order) {
+        if (fullChecks.get() < 0) {
+          orders.answered(LEADER.node(), LEADER.process(), OrderAnswer.newBuilder().setId(order.getId()).build());
+        }
+      }
+
+      @Override
+      public void end() {}
+    });
+
+    assertThat(orders.question(LEADER.node(), Order.newBuilder(), Duration.ofSeconds(20))).isNotNull();
   }
 
   @Test

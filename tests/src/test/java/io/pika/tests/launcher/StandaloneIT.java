@@ -90,6 +90,36 @@ class StandaloneIT {
   }
 
   @Test
+  void aPipelineOfLargeRepliesKeepsItsOrderBesideClientsThatReadNothing() throws IOException {
+    server.createTenant("reader");
+    server.createTenant("hoarder");
+    List<String> values = List.of("a".repeat(20_000), "b".repeat(300_000), "c".repeat(2 << 20));
+    try (RespConnection reader = server.connect("reader"); RespConnection hoarder = server.connect("hoarder")) {
+      hoarder.call("SET", "k", values.getLast());
+      for (int i = 0; i < 500; i++) {
+        hoarder.send("GET", "k");
+      }
+      hoarder.flush();
+      for (int i = 0; i < values.size(); i++) {
+        reader.call("SET", "k" + i, values.get(i));
+      }
+      for (int i = 0; i < 60; i++) {
+        reader.send("GET", "k" + i % values.size());
+        reader.send("INCR", "n");
+      }
+      reader.flush();
+      for (int i = 0; i < 60; i++) {
+        assertThat(reader.read().text().equals(values.get(i % values.size()))).as("reply %d", i).isTrue();
+        assertThat(reader.read().number()).isEqualTo(i + 1);
+      }
+      // Its gigabyte of replies was never made, so it is still connected.
+      for (int i = 0; i < 20; i++) {
+        assertThat(hoarder.read().text().length()).isEqualTo(2 << 20);
+      }
+    }
+  }
+
+  @Test
   void answersAsRedis(@TempDir Path directory) {
     assumeTrue(RedisServer.program().isPresent(), "redis-server is not installed");
     server.createTenant("compared");
