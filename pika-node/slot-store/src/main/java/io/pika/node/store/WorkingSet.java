@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import io.pika.core.memory.TenantMemory;
 import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.engine.RemoteReader;
 import io.pika.node.store.slot.DryRunReader;
@@ -10,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The remote data of commands that have missed the caches. Run them in a {@link #batch}; after a {@link CacheMissException}, undo them,
@@ -27,12 +29,13 @@ public final class WorkingSet implements AutoCloseable {
 
   /** The store must {@linkplain #isNeeded need} one. */
   public WorkingSet(Store store) {
-    this(store, new LongValueMemory(null, 0));
+    this(store, null, 0);
   }
 
-  public WorkingSet(Store store, LongValueMemory longValues) {
+  /** The same for a set that reserves long values in an account, unless the memory is null. */
+  public WorkingSet(Store store, @Nullable TenantMemory memory, int account) {
     this.store = store;
-    this.longValues = longValues;
+    this.longValues = new LongValueMemory(memory, account);
     this.engine = (RemoteReader) store.engine();
     this.fetcher = new Fetcher(engine, store.slots().fetchLimits(), longValues);
   }

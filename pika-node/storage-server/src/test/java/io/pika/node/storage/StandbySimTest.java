@@ -267,7 +267,7 @@ class StandbySimTest {
       assertThat(pending).as("objects are late: %s", incomplete).isNotEmpty();
       return;
     }
-    ModelTable old = requireNonNull(copies.get(table.id));
+    ModelTable old = copies.get(table.id);
     if (arrived.getWalEnd() > (old == null ? 0 : old.extent().end())) {
       copies.put(table.id, table.branch(id, seeder.follow(prefix, arrived).getTimeMs()));
       if (old != null) {

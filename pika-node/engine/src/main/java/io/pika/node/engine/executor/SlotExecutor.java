@@ -23,7 +23,6 @@ import io.pika.node.store.Store;
 import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.Notification;
 import io.pika.node.store.api.StoreException;
-import io.pika.node.store.slot.LongValueMemory;
 import io.pika.proxy.protocol.Reply;
 import java.util.HashMap;
 import java.util.List;
@@ -143,7 +142,7 @@ public final class SlotExecutor {
   }
 
   WorkingSet newWorkingSet(int table) {
-    return new WorkingSet(store, new LongValueMemory(memory, workers.shareOf(table)));
+    return new WorkingSet(store, memory, workers.shareOf(table));
   }
 
   boolean isShared() { return shared.getAsBoolean(); }

@@ -9,6 +9,7 @@ import io.pika.node.quota.ConnectionMeter;
 import io.pika.node.server.local.DelayedReplyBytes;
 import io.pika.node.server.local.EventLoopFastPath;
 import io.pika.node.server.session.Session;
+import io.pika.node.server.socket.ClientInput;
 import io.pika.node.server.stats.StatsBatch;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.protocol.Command;

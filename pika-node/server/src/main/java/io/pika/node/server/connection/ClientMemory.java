@@ -9,6 +9,8 @@ import io.pika.core.memory.TenantMemory;
 import io.pika.core.model.Tenant;
 import io.pika.node.gateway.region.Translator;
 import io.pika.node.server.session.Session;
+import io.pika.node.server.socket.ClientFailures;
+import io.pika.node.server.socket.ClientInput;
 import io.pika.node.server.socket.ReadBuffers;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +33,19 @@ public final class ClientMemory implements Holder {
   /** What a client may send ahead while it waits, or before it has logged in. */
   static final int MAX_AHEAD_BYTES = 1 << 20;
   private static final long RETRY_MS = 20;
+
+  /** What a connection would read from its socket, if its tenant's memory allows it. */
+  enum Reading {
+    NOTHING,
+    /** The next requests, or the rest of an unfinished one. */
+    REQUESTS,
+    /** A little, while a command waits: only reading tells that the client has left. */
+    AHEAD,
+    /** All that comes, because the client sends a long pipeline before it reads any reply. */
+    BACKLOG,
+    /** All that comes, because closing with unread input could lose the last reply. */
+    TO_DISCARD
+  }
 
   private final TenantMemory memory;
   private final ClientConnection connection;

@@ -1,4 +1,4 @@
-/** What client sockets need below the Redis protocol: the PROXY header, read buffers and their memory budget. */
+/** What client sockets need below the Redis protocol: the PROXY header, read buffers and unparsed input. */
 @NullMarked
 package io.pika.node.server.socket;
 

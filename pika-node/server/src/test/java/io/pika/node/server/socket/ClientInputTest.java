@@ -1,4 +1,4 @@
-package io.pika.node.server.connection;
+package io.pika.node.server.socket;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;

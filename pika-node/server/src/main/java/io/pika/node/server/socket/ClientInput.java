@@ -1,9 +1,8 @@
-package io.pika.node.server.connection;
+package io.pika.node.server.socket;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.pika.node.server.socket.ReadBuffers;
 import io.pika.proxy.protocol.ProtocolException;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestCumulator;
@@ -13,7 +12,7 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /** What a client has sent and was not taken yet. On the connection's event loop. */
-final class ClientInput {
+public final class ClientInput {
   private static final int CHUNK_BYTES = 64 << 10;
 
   /** Input that was read ahead and follows {@link #bytes}. In chunks, because one growing buffer needs three times the memory. */
@@ -24,7 +23,7 @@ final class ClientInput {
   private @Nullable Request held;
 
   /** @throws OutOfMemoryError Netty's own bound of memory outside the heap is reached */
-  void add(ByteBufAllocator allocator, ByteBuf read) {
+  public void add(ByteBufAllocator allocator, ByteBuf read) {
     if (backlog.isEmpty()) {
       bytes = RequestCumulator.DOUBLING.cumulate(allocator, bytes, read);
     } else {
@@ -33,7 +32,7 @@ final class ClientInput {
   }
 
   /** Like {@link #add}, for input that will not be parsed soon. */
-  void addToBacklog(ByteBufAllocator allocator, ByteBuf read) {
+  public void addToBacklog(ByteBufAllocator allocator, ByteBuf read) {
     while (read.isReadable()) {
       if (backlog.isEmpty() || !backlog.getLast().isWritable()) {
         backlog.add(allocator.directBuffer(CHUNK_BYTES, CHUNK_BYTES));
@@ -44,22 +43,21 @@ final class ClientInput {
     read.release();
   }
 
-  long backlogBytes() {
+  public long backlogBytes() {
     return (long) backlog.size() * CHUNK_BYTES;
   }
 
   /** Bytes that are not parsed yet; the backlog is rounded up to whole chunks. */
-  long size() {
+  public long size() {
     return bytes.readableBytes() + backlogBytes();
   }
 
-  void limits(RequestLimits limits) {
+  public void limits(RequestLimits limits) {
     parser.limits(limits);
   }
 
   /** Null: more bytes are needed. */
-  @Nullable
-  Request next() throws ProtocolException {
+  public @Nullable Request next() throws ProtocolException {
     Request request = held == null ? parser.next(bytes) : held;
     held = null;
     while (request == null && !backlog.isEmpty()) {
@@ -75,19 +73,19 @@ final class ClientInput {
   }
 
   /** It is the next one again. */
-  void hold(Request request) {
+  public void hold(Request request) {
     held = request;
   }
 
-  boolean isHolding() { return held != null; }
+  public boolean isHolding() { return held != null; }
 
   /** To be looked at only, and not while a request is held. */
-  ByteBuf unread() {
+  public ByteBuf unread() {
     return bytes;
   }
 
   /** Takes whole requests past the parser. The caller releases them. */
-  ByteBuf take(int length) {
+  public ByteBuf take(int length) {
     int from = bytes.readerIndex();
     // First: whatever fails, they are not run again.
     parser.skip(bytes, length);
@@ -95,38 +93,38 @@ final class ClientInput {
   }
 
   /** All that is unread is whole requests, which have been run past the parser. */
-  void takeAll() {
+  public void takeAll() {
     parser.skip(bytes, bytes.readableBytes());
     releaseFront();
   }
 
   /** Whether it is so little that every client may hold it. */
-  boolean isSmall() {
+  public boolean isSmall() {
     return bytes.readableBytes() <= ReadBuffers.MAX_BYTES;
   }
 
   /** The memory that it takes: all that is allocated, unless that is a buffer that everybody may have. */
-  long allocatedBytes() {
+  public long allocatedBytes() {
     long allocated = (long) bytes.writerIndex() + bytes.maxFastWritableBytes();
     return backlogBytes() + (allocated > ReadBuffers.TINY_BYTES ? allocated : bytes.readableBytes());
   }
 
   /** The capacity in which the unfinished request can take what it has announced, and one more read; 0 if the buffer has that. */
-  long neededCapacity() {
+  public long neededCapacity() {
     long missing = Math.max(0, parser.announcedBytes() - bytes.readableBytes()) + ReadBuffers.MAX_BYTES;
     boolean fits = bytes.refCnt() == 1 && bytes.readerIndex() == 0 && bytes.maxFastWritableBytes() >= missing;
     return fits ? 0 : bytes.readableBytes() + missing;
   }
 
   /** Moves what is unread to a new buffer. */
-  void resize(ByteBufAllocator allocator, int capacity) {
+  public void resize(ByteBufAllocator allocator, int capacity) {
     ByteBuf old = bytes;
     bytes = allocator.directBuffer(capacity).writeBytes(old);
     old.release();
   }
 
   /** What came behind a long request does not keep that one's memory. */
-  void shrink() {
+  public void shrink() {
     if (bytes.capacity() > 2 * ReadBuffers.MAX_BYTES && isSmall() && bytes.readerIndex() > 0) {
       ByteBuf large = bytes;
       bytes = large.isReadable() ? large.copy() : Unpooled.EMPTY_BUFFER;
@@ -134,13 +132,13 @@ final class ClientInput {
     }
   }
 
-  void moveTo(ByteBuf target) {
+  public void moveTo(ByteBuf target) {
     target.writeBytes(bytes);
     backlog.forEach(target::writeBytes);
     drop();
   }
 
-  void drop() {
+  public void drop() {
     while (!backlog.isEmpty()) {
       backlog.removeFirst().release();
     }
