@@ -77,7 +77,8 @@ class NodeOrdersTest {
       @Override
       public void send(Order order) {
         if (fullChecks.get() < 0) {
-          orders.answered(LEADER.node(), LEADER.process(), OrderAnswer.newBuilder().setId(order.getId()).build());
+          orders.answered(LEADER.node(), LEADER.process(),
+              OrderAnswer.newBuilder().setId(order.getId()).build());
         }
       }
 

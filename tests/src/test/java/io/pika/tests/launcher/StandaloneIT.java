@@ -94,7 +94,8 @@ class StandaloneIT {
     server.createTenant("reader");
     server.createTenant("hoarder");
     List<String> values = List.of("a".repeat(20_000), "b".repeat(300_000), "c".repeat(2 << 20));
-    try (RespConnection reader = server.connect("reader"); RespConnection hoarder = server.connect("hoarder")) {
+    try (RespConnection reader = server.connect("reader");
+        RespConnection hoarder = server.connect("hoarder")) {
       hoarder.call("SET", "k", values.getLast());
       for (int i = 0; i < 500; i++) {
         hoarder.send("GET", "k");

@@ -13,7 +13,8 @@ public record MemoryMetrics(TenantMemory memory) implements MeterBinder {
     Gauge.builder("pika.tenant.memory.bytes", memory, TenantMemory::usedBytes)
         .description("Memory of requests, replies and results that is charged to tenants").register(registry);
     Gauge.builder("pika.tenant.memory.limit.bytes", memory, TenantMemory::limitBytes)
-        .description("Budget for the requests, replies and results of all tenants (maxmemory-clients)").register(registry);
+        .description("Budget for the requests, replies and results of all tenants (maxmemory-clients)")
+        .register(registry);
     Gauge.builder("pika.tenant.memory.largest.bytes", memory, MemoryMetrics::largestBytes)
         .description("The most memory that is charged to one tenant").register(registry);
     FunctionCounter.builder("pika.tenant.memory.waits", memory, TenantMemory::waits)
