@@ -69,7 +69,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   /** No more requests are taken; the connection closes when those that were have been answered. */
   private boolean ending;
   /** Bytes of requests that were dispatched and are not answered. */
-  private long pendingBytes;
+  long pendingBytes;
   /** Requests that were dispatched and are not answered, but for PUBLISH: those may follow each other. */
   private int unansweredCommands;
   /** Also read by other threads, who may see an older one. */
@@ -504,10 +504,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
 
   public ClientMemory memory() {
     return memory;
-  }
-
-  long pendingBytes() {
-    return pendingBytes;
   }
 
   OutputLimiter outputWatch() {

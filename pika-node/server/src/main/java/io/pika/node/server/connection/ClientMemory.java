@@ -89,7 +89,7 @@ public final class ClientMemory implements Holder {
     Session session = connection.session();
     ReplyQueue replies = connection.replies();
     long kept = input.allocatedBytes() + tlsBytes + session.channels().bytes() + session.transactionBytes();
-    long requests = kept + connection.pendingBytes();
+    long requests = kept + connection.pendingBytes;
     if (requests != requestBytes) {
       keptBytes = kept;
       requestBytes = requests;
