@@ -2,10 +2,10 @@ package io.pika.node.store;
 
 import io.pika.core.memory.TenantMemory;
 import io.pika.node.store.api.CacheMissException;
+import io.pika.node.store.engine.LongValueMemory;
 import io.pika.node.store.engine.RemoteReader;
 import io.pika.node.store.slot.DryRunReader;
 import io.pika.node.store.slot.Fetcher;
-import io.pika.node.store.slot.LongValueMemory;
 import io.pika.node.store.slot.SlotState;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;

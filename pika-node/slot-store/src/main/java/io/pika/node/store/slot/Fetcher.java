@@ -5,6 +5,7 @@ import io.pika.node.store.api.KeyRange;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.engine.EngineIterator;
 import io.pika.node.store.engine.LongValueException;
+import io.pika.node.store.engine.LongValueMemory;
 import io.pika.node.store.engine.RemoteReader;
 import io.pika.node.store.format.Layout;
 import java.time.Duration;

@@ -15,6 +15,7 @@ import io.pika.node.store.engine.EngineBatch;
 import io.pika.node.store.engine.EngineIterator;
 import io.pika.node.store.engine.FakeRemoteEngine;
 import io.pika.node.store.engine.KeyReader;
+import io.pika.node.store.engine.LongValueMemory;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memtable.Memtable;

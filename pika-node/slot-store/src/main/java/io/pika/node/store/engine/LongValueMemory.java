@@ -1,4 +1,4 @@
-package io.pika.node.store.slot;
+package io.pika.node.store.engine;
 
 import io.pika.core.memory.Charge;
 import io.pika.core.memory.Holder;
@@ -28,12 +28,12 @@ public final class LongValueMemory {
   }
 
   /** The longest value that may be read without {@link #await}. */
-  int unreservedBytes() {
+  public int unreservedBytes() {
     return memory == null ? Integer.MAX_VALUE : UNRESERVED_BYTES;
   }
 
   /** Blocks. Returns false after the timeout. */
-  boolean await(int valueBytes, Duration timeout) {
+  public boolean await(int valueBytes, Duration timeout) {
     TenantMemory budget = Objects.requireNonNull(memory);
     if (charge == null) {
       charge = budget.open(account, Holder.NOT_EVICTABLE);
@@ -44,7 +44,7 @@ public final class LongValueMemory {
 
   public boolean isReserved() { return charge != null && charge.bytes() > 0; }
 
-  void release() {
+  public void release() {
     if (charge != null) {
       charge.close();
       charge = null;
