@@ -354,11 +354,11 @@ class FuzzIT {
         client.sendRaw(unfinished);
         client.flush();
       }
-      TestCluster.await("some are refused", PATIENCE, () -> {
+      TestCluster.await("many wait or are disconnected", PATIENCE, () -> {
         assertServes();
-        return node.process().log().substring(logged).lines()
-            .filter(line -> line.contains("maxmemory-clients"))
-            .count() > 1_000;
+        return node.says("/metrics").lines()
+            .filter(line -> line.matches("pika_tenant_memory_(waits|evictions)_total.*"))
+            .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).sum() > 1_000;
       });
     } finally {
       closeAll(clients);
