@@ -12,6 +12,8 @@ import io.pika.manager.rest.body.ServerlessBody;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Waits until the manager reports that a part of the cluster is usable. */
@@ -22,6 +24,7 @@ final class Readiness {
   private static final Duration LASTING_ERROR = Duration.ofSeconds(30);
   /** For a store that answers, but lacks a required behavior. Longer than the interval of its checks. */
   private static final Duration LASTING_REFUSAL = Duration.ofSeconds(8);
+  private static final Pattern CREDENTIAL_ERROR = Pattern.compile("credentials|access denied|role could not");
 
   /** @param error the cause that the manager names; empty if there is none */
   private record State(boolean ready, String error) {}
@@ -64,6 +67,11 @@ final class Readiness {
       state = storage();
     }
     return state.error();
+  }
+
+  /** Waits until storage works or its credentials are rejected. Any other error may date from an outage that has ended. */
+  boolean storeRejectsCredentials() throws LocalTrouble, ApiException, InterruptedException {
+    return !poll("storage", this::storage, state -> CREDENTIAL_ERROR.matcher(state.error()).find()).ready();
   }
 
   /** A server names its object store only once it has checked it. */
@@ -124,8 +132,16 @@ final class Readiness {
 
   private void await(String part, Check check)
       throws LocalTrouble, ApiException, InterruptedException {
+    poll(part, check, _ -> false);
+    progress.done(part + " is ready");
+  }
+
+  /** Returns the first state that is ready or final. */
+  private State poll(String part, Check check, Predicate<State> isFinal)
+      throws LocalTrouble, ApiException, InterruptedException {
     long lastWithoutError = System.nanoTime();
-    for (State state = check.run(); !state.ready(); state = check.run()) {
+    State state = check.run();
+    for (; !state.ready() && !isFinal.test(state); state = check.run()) {
       long now = System.nanoTime();
       if (state.error().isEmpty()) {
         lastWithoutError = now;
@@ -140,7 +156,7 @@ final class Readiness {
       progress.waiting("waiting for " + part);
       Thread.sleep(state.error().isEmpty() ? POLL_INTERVAL : RETRY_INTERVAL);
     }
-    progress.done(part + " is ready");
+    return state;
   }
 
   private static Stream<ServerlessBody.Storage> liveStorage(ServerlessBody view) {

@@ -27,13 +27,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Brings a local cluster from whatever state it is in to a description. The caller holds the cluster's lock. */
 public final class Startup {
-  private static final Pattern CREDENTIAL_ERROR = Pattern.compile("credentials|access denied|role could not");
-
   private final LocalCluster cluster;
   private final Progress progress;
   private final Duration timeout;
@@ -171,12 +168,11 @@ public final class Startup {
       bringup.keep();
       Readiness readiness = new Readiness(cluster.api(wanted), progress, timeout);
       readiness.awaitWal(1);
-      String error = readiness.storeError();
-      if (!error.isEmpty()) {
+      if (!readiness.storeError().isEmpty()) {
         store.verifyReadable("The server keeps running, and uses the store as soon as it works."
             + " Until then, tables cannot be uploaded or loaded.");
         // Only a restart gives it the credentials that have just worked here.
-        if (!bringup.hasStarted(server) && CREDENTIAL_ERROR.matcher(error).find()) {
+        if (!bringup.hasStarted(server) && readiness.storeRejectsCredentials()) {
           bringup.restart(server);
           readiness.awaitWal(1);
         }

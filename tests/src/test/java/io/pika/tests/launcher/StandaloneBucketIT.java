@@ -117,7 +117,7 @@ class StandaloneBucketIT {
         assertThat(client.call("SET", "key", "value")).isEqualTo(RespValue.OK);
       }
       minio.stop();
-      pika.processes().forEach(ProcessHandle::destroyForcibly);
+      kill();
       wrongKey.assertFails("The server keeps running", "up");
       assertThat(ready().status()).isEqualTo(200);
 
