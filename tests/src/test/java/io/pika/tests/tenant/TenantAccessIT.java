@@ -127,7 +127,7 @@ class TenantAccessIT {
       if (line.contains("?") && !CHANGING.contains(line)) {
         for (Map.Entry<String, String> name : other.decoys.entrySet()) {
           // A client id may read as a date or a Unix time. The reply then depends on its digits and on the clock.
-          if (!(line.equals("pkasof ?") && name.getKey().matches("\\d+"))) {
+          if (!(line.matches("(pkasof|pkchanges) .*") && name.getKey().matches("\\d+"))) {
             assertSameReply(client, line, name.getKey(), name.getValue());
           }
         }
