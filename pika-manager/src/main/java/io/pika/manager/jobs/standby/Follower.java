@@ -2,7 +2,6 @@ package io.pika.manager.jobs.standby;
 
 import io.grpc.StatusRuntimeException;
 import io.pika.core.model.Tenant;
-import io.pika.core.model.TenantNames;
 import io.pika.core.rpc.ObjectsProto.StandbyCheckpoint;
 import io.pika.core.rpc.ObjectsProto.StandbyTable;
 import io.pika.core.rpc.TableDescriptor;
@@ -23,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -89,7 +87,7 @@ final class Follower implements StandbyRounds.Round {
     }
     if (tables.stream()
         .allMatch(table -> copy(table).descriptorVersion() >= Math.max(1, table.getDescriptorVersion()))) {
-      removeWhatThePrimaryLacks();
+      removeWhatThePrimaryLacks(tables);
     }
     return status(tables);
   }
@@ -159,17 +157,17 @@ final class Follower implements StandbyRounds.Round {
   }
 
   /** A tenant without tables only loses its password. Deleting it would destroy keys that the primary may still use. */
-  private void removeWhatThePrimaryLacks() throws InterruptedException {
-    Set<String> names = byPrefix.values().stream().map(TableCopy::name).collect(Collectors.toSet());
+  private void removeWhatThePrimaryLacks(List<StandbyTable> tables) throws InterruptedException {
+    PrimaryNames names = new PrimaryNames();
+    tables.forEach(table -> names.add(copy(table).claim(), table.getDescriptorVersion()));
     for (TableRecord table : checks.copies()) {
-      if (!names.contains(table.name())) {
+      if (names.lacks(table.name())) {
         TaskContext.await(term.submit(
             new JobRequest.DropTable(table.id(), JobRecord.Origin.because("the primary has no such table"))));
       }
     }
-    Set<String> tenants = names.stream().map(TenantNames::tenantOf).collect(Collectors.toSet());
     for (TenantRecord tenant : List.copyOf(term.state().tenants().values())) {
-      if (tenant.id() != Tenant.DEFAULT_ID && !tenants.contains(tenant.name())) {
+      if (tenant.id() != Tenant.DEFAULT_ID && !names.hasTablesOf(tenant.name())) {
         settings.setPassword(tenant, "");
         tenantVersions.remove(tenant.name());
       }

@@ -111,6 +111,11 @@ final class Primary implements StandbyRounds.Round {
             range -> table.computeNodes().isEmpty() || range.epoch() > unfencedEpochs.getOrDefault(id, 0L));
   }
 
+  private boolean hasLostName(TableRecord listed) {
+    TableRecord now = term.state().table(listed.id());
+    return now == null || !now.name().equals(listed.name());
+  }
+
   @SuppressWarnings("ReferenceEquality") // Every change stores a new instance, also one that leaves it equal in the end.
   private Known examine(TableRecord table, long startMs) {
     Known before = known.get(table.id());
@@ -125,6 +130,10 @@ final class Primary implements StandbyRounds.Round {
     long completeMs = Math.max(1, before == null ? table.createdAtMs() : before.completeMs);
     try {
       Uploaded uploaded = unchanged ? storage.uploaded(table) : storage.uploadedWithDescriptor(table);
+      if (hasLostName(table)) {
+        // The descriptor may be newer than the list of tables, which may lack the table that has the name now.
+        return new Known(table, entry.setCompleteMs(completeMs).setAwake(true).build(), completeMs, "");
+      }
       boolean complete = uploaded.getComplete() && !table.needsDescriptor();
       completeMs = complete
           ? startMs

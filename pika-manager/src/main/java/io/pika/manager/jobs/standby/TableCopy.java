@@ -48,6 +48,7 @@ final class TableCopy {
   /** Whether the last look has read it, with its attachments. */
   private boolean isWhole;
   private long descriptorVersion;
+  private NameClaim claim;
   private long appliedVersion;
   private long arrivedEnd;
   private long completeMs;
@@ -58,6 +59,7 @@ final class TableCopy {
     this.term = term;
     this.storage = storage;
     this.prefix = prefix;
+    this.claim = new NameClaim(prefix, 0);
   }
 
   @Nullable
@@ -70,7 +72,11 @@ final class TableCopy {
   }
 
   String name() {
-    return descriptor == null ? prefix : descriptor.getName();
+    return claim.name();
+  }
+
+  NameClaim claim() {
+    return claim;
   }
 
   boolean isCurrent(StandbyTable wanted) {
@@ -104,8 +110,10 @@ final class TableCopy {
       BucketTable found = storage.arrived(prefix).orElse(BucketTable.getDefaultInstance());
       isWhole = found.hasTableDescriptor() && found.getTableDescriptor().getVersion() >= descriptorVersion;
       if (isWhole) {
-        descriptor = Descriptors.parse(found.getTableDescriptor().getContent());
+        TableDescriptor newest = Descriptors.parse(found.getTableDescriptor().getContent());
+        descriptor = newest;
         descriptorVersion = found.getTableDescriptor().getVersion();
+        claim = claim.after(newest.getName(), descriptorVersion);
       }
       problem = found.getError();
       arrivedEnd = found.hasState() && problem.isEmpty() ? found.getState().getWalEnd() : -1;
