@@ -10,6 +10,7 @@ import io.pika.core.model.Tenant;
 import io.pika.core.net.Cidr;
 import io.pika.core.tls.PemFiles;
 import io.pika.core.tls.ServerIdentity;
+import io.pika.core.topology.TopologyChange;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.server.connection.ClientTls;
 import io.pika.testkit.tls.TestCertificate;
@@ -125,6 +126,30 @@ class TenantLoginTest {
       assertThat(last(node.connect(), "AUTH shop-pw", "SELECT " + table))
           .isEqualTo(absent.replace("acme/none", table));
     }
+  }
+
+  @Test
+  void aSessionFollowsItsNumberWhenTheReplacedTableIsAlreadyGone() throws IOException {
+    assertThat(all(client, "AUTH acme pw", "SELECT shop", "SET k old")).containsOnly("OK");
+    replaceShop(true);
+    assertThat(all(client, "SET k new", "GET k")).containsExactly("OK", "new");
+    assertThat(last(node.connect(), "AUTH acme pw", "SELECT shop", "GET k")).isEqualTo("new");
+  }
+
+  @Test
+  void aSessionDoesNotFollowItsNumberToAnUnrelatedTable() throws IOException {
+    assertThat(all(client, "AUTH acme pw", "SELECT shop", "SET k old")).containsOnly("OK");
+    replaceShop(false);
+    assertThat(last(client, "GET k")).contains("dropped");
+  }
+
+  /** One change removes the table and gives its name and number to another. */
+  private void replaceShop(boolean inPlace) {
+    Table old = table(ACME, "acme/shop", 16, "", 0);
+    Table next = ServedNode.table(150, old.name(), 1, "")
+        .with(old.tenancy().withIdentity(old.database(), inPlace ? old.id() : 0));
+    node.topology.apply(new TopologyChange(node.topology.version() + 1, false, List.of(), List.of(next),
+        List.of(), List.of(old.id())));
   }
 
   @Test

@@ -32,9 +32,12 @@ public final class TableSwitches {
     if (table != null) {
       return session.hasLost(table);
     }
-    Tenant tenant = session.table() == Session.NO_TABLE && session.opensDatabases()
-        ? topology.tenant(session.tenant())
-        : null;
+    if (session.table() != Session.NO_TABLE) {
+      // A replaced table may be gone before the session has moved. The table that took its place has its scope.
+      Table successor = topology.database(session.tenant(), session.database());
+      return successor != null && successor.scope() == session.scope();
+    }
+    Tenant tenant = session.opensDatabases() ? topology.tenant(session.tenant()) : null;
     return tenant != null && Session.scopeOf(tenant, null) != session.scope();
   }
 
