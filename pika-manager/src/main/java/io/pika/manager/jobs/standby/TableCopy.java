@@ -51,6 +51,8 @@ final class TableCopy {
   private NameClaim claim;
   private long appliedVersion;
   private long arrivedEnd;
+  /** The time of the newest write in the local table. */
+  private long lastWriteMs;
   private long completeMs;
   private String problem = "";
 
@@ -97,6 +99,7 @@ final class TableCopy {
 
   void resetIfUnreadable() {
     if (lastCheck() instanceof TableChecks.Unreadable) {
+      lastWriteMs = 0;
       completeMs = 0;
     }
   }
@@ -180,7 +183,7 @@ final class TableCopy {
     }
     return switch (checks.lastOrCheck(local)) {
       case TableChecks.Intact intact -> {
-        completeMs = Math.max(completeMs, Objects.requireNonNull(local.details().lineage()).atMs());
+        lastWriteMs = Objects.requireNonNull(local.details().lineage()).atMs();
         yield intact.walEnd();
       }
       case TableChecks.Unreadable _ -> -1;
@@ -238,6 +241,10 @@ final class TableCopy {
   long completeMs(StandbyTable wanted, long checkpointMs) {
     if (isCurrent(wanted)) {
       completeMs = Math.max(completeMs, wanted.getCompleteMs() == 0 ? checkpointMs : wanted.getCompleteMs());
+    }
+    // Data can arrive before the descriptor that gives it another name, and before a checkpoint that lists a new table.
+    if (appliedVersion >= Math.max(1, wanted.getDescriptorVersion())) {
+      completeMs = Math.max(completeMs, Math.min(lastWriteMs, checkpointMs));
     }
     return completeMs;
   }
