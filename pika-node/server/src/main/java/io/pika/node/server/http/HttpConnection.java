@@ -70,6 +70,7 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
   private final ClientConnection connection;
   /** Parts of requests that were sent before the current one was answered. */
   private final ArrayDeque<HttpObject> pipelined = new ArrayDeque<>();
+  private int pipelinedBytes;
   @SuppressWarnings("NullAway.Init") // These three are set when the handler is added.
   private ChannelHandlerContext context;
   @SuppressWarnings("NullAway.Init") private RespClient client;
@@ -125,22 +126,19 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
     }
     if (state == State.CLOSING || state.compareTo(State.BODY) <= 0) {
       take((HttpObject) message);
-    } else if (isLast || pipelined.size() == MAX_PIPELINED_PARTS || pipelinedBytes() > MAX_PIPELINED_BYTES) {
+    } else if (isLast || pipelined.size() == MAX_PIPELINED_PARTS || pipelinedBytes > MAX_PIPELINED_BYTES) {
       // Clients repeat the pipelined requests that a closed connection has not answered.
       isLast = true;
       ReferenceCountUtil.release(message);
     } else {
       pipelined.add((HttpObject) message);
+      pipelinedBytes += bodyBytes(message);
       context.channel().config().setAutoRead(false);
     }
   }
 
-  private int pipelinedBytes() {
-    int bytes = 0;
-    for (HttpObject part : pipelined) {
-      bytes += part instanceof HttpContent content ? content.content().readableBytes() : 0;
-    }
-    return bytes;
+  private static int bodyBytes(Object part) {
+    return part instanceof HttpContent content ? content.content().readableBytes() : 0;
   }
 
   /** The {@link RespClient} ends each of its own writes. */
@@ -465,6 +463,7 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
 
   private void takePipelined() {
     while (!pipelined.isEmpty() && state.compareTo(State.BODY) <= 0) {
+      pipelinedBytes -= bodyBytes(pipelined.element());
       take(pipelined.remove());
     }
     if (exchange != null && state == State.BODY) {
