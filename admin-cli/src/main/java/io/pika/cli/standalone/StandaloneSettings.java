@@ -5,6 +5,7 @@ import io.pika.cli.local.Member;
 import io.pika.cli.local.Ports;
 import io.pika.cli.local.ServerlessSetup;
 import io.pika.cli.local.StoreSetup;
+import io.pika.core.settings.NodeMemory;
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
 import io.pika.core.settings.SettingsException;
@@ -118,7 +119,10 @@ public final class StandaloneSettings {
   /** Its peer port is always the same, by which the manager knows at once that its predecessor has ended. */
   Settings compute(Path ticket) throws SettingsException {
     Member member = new Member.Compute(1);
-    return load(NodeSettings.SPEC, Map.of("compute-cache", "256mb", "compute-rehearsal", "0s"),
+    // Half of the gateway's default, because both hold large replies on the same heap.
+    long tenantBytes = NodeMemory.planned(given.get(NodeMemory.SETTING)).directBytes() / 4;
+    return load(NodeSettings.SPEC,
+        Map.of("compute-cache", "256mb", "compute-rehearsal", "0s", "maxmemory-clients", tenantBytes),
         name -> !OF_GATEWAY.matcher(name).matches(),
         Map.of("name", member.name(), "roles", "compute", "dir", dir.data(member), "port", 0, "peer-port",
             ports.peer(1),
