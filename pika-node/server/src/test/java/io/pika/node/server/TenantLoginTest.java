@@ -119,6 +119,14 @@ class TenantLoginTest {
   }
 
   @Test
+  void aTenantsPasswordOpensNoTableOfAnotherTenant() throws IOException {
+    assertThat(last(node.connect(), "AUTH acme/globex/db0 pw"))
+        .isEqualTo("ERR this tenant has no such table");
+    assertThat(all(client, "AUTH acme pw", "SELECT globex/db0")).containsExactly("OK",
+        last(node.connect(), "AUTH acme pw", "SELECT globex/none"));
+  }
+
+  @Test
   void outsideItsTenantATableLooksAbsentEvenWithItsPassword() throws IOException {
     String absent = last(node.connect(), "AUTH shop-pw", "SELECT acme/none");
     assertThat(absent).isNotEqualTo("OK");
