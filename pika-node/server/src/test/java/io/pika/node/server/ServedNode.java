@@ -77,6 +77,8 @@ public final class ServedNode implements AutoCloseable {
   final Settings settings;
   public final NodeServer server;
   public volatile long peerDelayMs = 20;
+  /** Added to the server's monotonic clock. */
+  public volatile long skippedNanos;
   volatile ManagerDatabases databases = ManagerDatabases.NONE;
   volatile TopologyBarrier barrier = TopologyBarrier.NONE;
   private final Store store;
@@ -114,7 +116,7 @@ public final class ServedNode implements AutoCloseable {
     server = new NodeServer(new ServerParts(self, settings, topology, leadership, Engine.of(executor),
         transport, upstream == null ? new SlowPeer() : upstream, timer,
         Clock.systemUTC(),
-        System::nanoTime,
+        () -> System.nanoTime() + skippedNanos,
         RANDOM, attachments, Waker.NONE, Duration.ofSeconds(30),
         (tenant, number) -> databases.create(tenant, number), timeout -> barrier.await(timeout)));
     address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

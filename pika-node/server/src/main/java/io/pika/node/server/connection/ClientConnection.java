@@ -92,7 +92,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     this.outputWatch = new OutputLimiter(server, this, replies::isFetchHeldUp);
     this.messages = new MessageDelivery(server, this);
     this.input = new ClientInput();
-    this.memory = new ClientMemory(server.memory(), this, input);
+    this.memory = new ClientMemory(server.memory(), server.window(), this, input);
     this.streaks = new ClientFastPath(server, this, input);
     this.batch = batch;
     this.tally = server.newTally();

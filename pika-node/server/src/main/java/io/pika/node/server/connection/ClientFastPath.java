@@ -81,7 +81,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     return isDue;
   }
 
-  private boolean isServerless() {
+  boolean isServerless() {
     Table table = connection.table();
     return table != null && table.isServerless();
   }
@@ -95,7 +95,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     ByteBuf unread = input.unread();
     ReplyQueue replies = connection.replies();
     if (leftAlone > 0 || !unread.isReadable() || input.isHolding() || session.readsCopies()
-        || !isServerless() || !connection.memory().hasRoom()) {
+        || !isServerless() || !connection.memory().mayPipeline()) {
       return false;
     }
     boolean isIdle = replies.isEmpty() || (!replies.isBehindBarrier() && replies.isAllAnswered());

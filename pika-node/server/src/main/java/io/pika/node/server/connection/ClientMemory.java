@@ -7,6 +7,7 @@ import io.pika.core.memory.Charge;
 import io.pika.core.memory.Holder;
 import io.pika.core.memory.TenantMemory;
 import io.pika.core.model.Tenant;
+import io.pika.node.fairness.CommandWindow;
 import io.pika.node.gateway.region.Translator;
 import io.pika.node.server.session.Session;
 import io.pika.node.server.socket.ClientFailures;
@@ -33,6 +34,8 @@ public final class ClientMemory implements Holder {
   /** What a client may send ahead while it waits, or before it has logged in. */
   static final int MAX_AHEAD_BYTES = 1 << 20;
   private static final long RETRY_MS = 20;
+  /** How long a large request may wait for its reservation. */
+  static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /** What a connection would read from its socket, if its tenant's memory allows it. */
   enum Reading {
@@ -48,6 +51,8 @@ public final class ClientMemory implements Holder {
   }
 
   private final TenantMemory memory;
+  private final CommandWindow window;
+  private final CommandWindow.Pipeline pipeline;
   private final ClientConnection connection;
   private final ClientInput input;
   private final Channel channel;
@@ -69,8 +74,10 @@ public final class ClientMemory implements Holder {
   private long progressNanos;
   private volatile long stalledMs;
 
-  ClientMemory(TenantMemory memory, ClientConnection connection, ClientInput input) {
+  ClientMemory(TenantMemory memory, CommandWindow window, ClientConnection connection, ClientInput input) {
     this.memory = memory;
+    this.window = window;
+    this.pipeline = window.new Pipeline();
     this.connection = connection;
     this.input = input;
     this.channel = connection.channel();
@@ -95,8 +102,12 @@ public final class ClientMemory implements Holder {
       requestBytes = requests;
     }
     long unsent = replies.unsentBytes();
-    long bytes = requests + unsent + replies.waitingBytes()
-        + (long) COMMAND_BYTES * (replies.size() + connection.streaks().commandsAway());
+    int commands = replies.size() + connection.streaks().commandsAway();
+    // The commands of a client that does not read soon wait in no shared queue, and it sends no more.
+    boolean isQueued = commands > CommandWindow.UNCOUNTED_COMMANDS && channel.isWritable()
+        && connection.streaks().isServerless();
+    pipeline.set(accountOf(session), isQueued ? commands : 0);
+    long bytes = requests + unsent + replies.waitingBytes() + (long) COMMAND_BYTES * commands;
     if (bytes > ReadBuffers.TINY_BYTES) {
       charge().set(bytes);
     } else if (charge != null) {
@@ -136,6 +147,11 @@ public final class ClientMemory implements Holder {
     return closed || memory.isPlentiful() || charge().hasRoom();
   }
 
+  /** Whether the connection may have more than one command in flight. A hot path. */
+  boolean mayPipeline() {
+    return hasRoom() && window.hasRoom(accountOf(connection.session()));
+  }
+
   /** Whether more may be written to the client. If not, the connection is resumed when it may. */
   boolean maySend() {
     if (hasRoom() || connection.replies().unsentBytes() == 0 || memory.hasRoom(charge().tenant(), whenRoom)) {
@@ -148,7 +164,7 @@ public final class ClientMemory implements Holder {
   /** If not, an earlier reply, the client or a timer resumes the connection. */
   boolean mayDispatch() {
     if (hasRoom()) {
-      return true;
+      return connection.replies().isEmpty() || window.hasRoom(accountOf(connection.session()));
     }
     if (memory.isExhausted()) {
       connection.pause.forMs(RETRY_MS);
@@ -279,6 +295,10 @@ public final class ClientMemory implements Holder {
       progressNanos = nowNanos;
     }
     stalledMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - progressNanos);
+    if (isWaiting && awaitsRest && nowNanos - connection.lastActiveNanos() > MAX_WAIT_NANOS) {
+      stopWaiting();
+      connection.refuse(ClientFailures.NO_MEMORY);
+    }
   }
 
   /** Bytes of requests that were read and not answered. Any thread. */
@@ -313,6 +333,7 @@ public final class ClientMemory implements Holder {
   void close() {
     closed = true;
     requestBytes = 0;
+    pipeline.set(0, 0);
     if (charge != null) {
       charge.close();
     }

@@ -2,6 +2,7 @@ package io.pika.node.server.connection;
 
 import io.pika.core.memory.TenantMemory;
 import io.pika.core.time.TimeoutClock;
+import io.pika.node.fairness.CommandWindow;
 import io.pika.node.notification.pubsub.Subscriptions;
 import io.pika.node.server.stats.SlowLog;
 import io.pika.node.server.stats.Statistics;
@@ -28,6 +29,7 @@ public final class ServerContext {
   private final Statistics statistics;
   private final SlowLog slowLog;
   private final TenantMemory memory;
+  private final CommandWindow window = new CommandWindow();
   private final Subscriptions subscriptions;
   private final Dispatcher dispatcher;
   private final EventLoopBatcher turns;
@@ -122,6 +124,10 @@ public final class ServerContext {
 
   public TenantMemory memory() {
     return memory;
+  }
+
+  CommandWindow window() {
+    return window;
   }
 
   Subscriptions subscriptions() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.memory.Holder;
 import io.pika.core.memory.TenantMemory;
 import io.pika.core.model.LoginToken;
 import io.pika.node.log.FsyncMode;
@@ -89,6 +90,18 @@ class ClientMemoryTest {
     waiting.flush();
     assertThat(waiting.read()).isEqualTo(RespValue.OK);
     assertThat(memory.evictions()).isBetween(1L, (long) stalled.size());
+  }
+
+  @Test
+  void aRequestThatGetsNoMemoryIsRefusedAtItsDeadline() throws Exception {
+    memory.open(ServedNode.SHOP, Holder.NOT_EVICTABLE).set(15 * MB);
+    RespConnection waiting = beginSet(6 * MB);
+    await().until(() -> memory.waits() > 0);
+
+    node.skippedNanos = ClientMemory.MAX_WAIT_NANOS;
+
+    assertThat(waiting.read().text()).contains("maxmemory-clients");
+    assertThat(memory.evictions()).isZero();
   }
 
   @Test
