@@ -5,6 +5,7 @@ import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
 import io.pika.manager.rest.body.TableBody;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import tools.jackson.databind.JsonNode;
@@ -80,19 +81,52 @@ public final class ServerlessTable {
     return table;
   }
 
-  /** Returns the table once it has left the nodes that the body names. */
-  public JsonNode relocate(Map<String, ?> body, Duration timeout) throws ApiException, InterruptedException {
+  /** Returns the table once it has left the node, or all its writers for 0, and is active or suspended. */
+  public JsonNode relocate(int from, int to, Duration timeout) throws ApiException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
-    JsonNode table = api.order("POST", path + "/relocate", body);
-    while (serverless(table).relocating()) {
+    JsonNode before = api.get(path);
+    JsonNode table = api.order("POST", path + "/relocate", Map.of("from", from, "to", to));
+    while (true) {
+      if (table.path("state").asString("").equals("dropping")
+          || table.path("id").asInt(0) != before.path("id").asInt(0)) {
+        throw failed("was dropped or replaced during the move");
+      }
+      TableBody.Serverless now = serverless(table);
+      // A suspension or a lost writer also ends a move, before the table has left or serves again.
+      if (!now.relocating() && !now.state().equals("waking") && !now.state().equals("suspending")) {
+        checkMoved(serverless(before), now, from);
+        return table;
+      }
       if (System.nanoTime() - deadline >= 0) {
         throw new ApiException(ApiException.Kind.FAILED, "timed out: the move of table " + name
-            + " continues: " + ServerlessOutput.change(serverless(table)));
+            + " continues: " + (now.relocating() ? ServerlessOutput.change(now) : "it is " + now.state()));
       }
       Thread.sleep(POLL_INTERVAL);
       table = api.get(path);
     }
-    return table;
+  }
+
+  /** One of several writers may rightly get the range of another, so only a single source is checked. */
+  private void checkMoved(TableBody.Serverless before, TableBody.Serverless after, int from)
+      throws ApiException {
+    if (!after.error().isEmpty()) {
+      throw failed("did not open on its new node: " + after.error());
+    }
+    List<Integer> writers = nodes(before, "writer");
+    int source = from == 0 && writers.size() == 1 ? writers.getFirst() : from;
+    if (nodes(after, "writer").contains(source) || nodes(after, "reader").contains(source)) {
+      throw failed("is on node " + source + " again");
+    }
+  }
+
+  /** The compute nodes that have a role. */
+  public static List<Integer> nodes(TableBody.Serverless table, String role) {
+    return table.compute().stream().filter(each -> each.role().equals(role)).map(TableBody.Compute::node)
+        .toList();
+  }
+
+  private ApiException failed(String what) {
+    return new ApiException(ApiException.Kind.FAILED, "table " + name + " " + what);
   }
 
   /** All fields are empty for a classic table. */

@@ -6,8 +6,8 @@ import io.pika.cli.command.OutputOptions;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.serverless.ServerlessTable;
 import io.pika.cli.show.Screen;
+import io.pika.manager.rest.body.TableBody;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,9 +37,14 @@ public final class RelocateCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Screen screen = output.screen(surroundings);
     JsonNode table = new ServerlessTable(manager.api(surroundings), name)
-        .relocate(Map.of("from", from, "to", to), Duration.ofSeconds(timeoutSeconds));
-    String state = ServerlessTable.serverless(table).state();
+        .relocate(from, to, Duration.ofSeconds(timeoutSeconds));
+    TableBody.Serverless after = ServerlessTable.serverless(table);
+    String state = after.state();
     screen.done(table, "table " + name + (state.equals("active") ? " has moved" : " is " + state));
+    if (to != 0 && !ServerlessTable.nodes(after, "writer").contains(to)
+        && !ServerlessTable.nodes(after, "reader").contains(to)) {
+      screen.hint("it is not on the preferred node " + to + "; see ./pika table show " + name);
+    }
     return ExitCode.OK;
   }
 }

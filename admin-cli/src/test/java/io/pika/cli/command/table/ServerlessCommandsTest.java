@@ -19,6 +19,8 @@ final class ServerlessCommandsTest {
   private static final String SUSPEND = "POST /tables/shop/suspend?wait=10";
   private static final String WAKE = "POST /tables/shop/wake?wait=10";
   private static final String URL = "redis://shop:PASSWORD@127.0.0.1:9220";
+  private static final String ON_NODE_7 = """
+      {"serverless": {"state": "active", "compute": [{"node": 7, "role": "writer"}]}}""";
 
   private final FakeManager manager;
   private final Path checkout;
@@ -158,9 +160,40 @@ final class ServerlessCommandsTest {
         {"serverless": {"relocating": true, "layoutWaiting": "waiting for an idle compute node"}}""")
         .answer("GET /tables/shop", 200, table("active", 3, ""));
     assertThat(run("table relocate shop --to 9")).isZero();
-    assertThat(manager.asked).hasSize(2).first().asString().contains("\"to\":9");
+    assertThat(manager.asked).hasSize(3).element(1).asString().contains("\"to\":9");
     assertThat(run("table relocate shop --timeout 0")).isEqualTo(ExitCode.FAILED);
     assertThat(err.toString()).contains("continues: waiting for an idle compute node");
+  }
+
+  @Test
+  void relocateFailsIfTheNewNodeCannotOpenTheTable() {
+    assertThat(relocate("{\"serverless\": {\"state\": \"waking\"}}",
+        "{\"serverless\": {\"state\": \"suspended\", \"error\": \"no such bucket\"}}"))
+        .isEqualTo(ExitCode.FAILED);
+    assertThat(err.toString()).contains("did not open on its new node: no such bucket");
+  }
+
+  @Test
+  void relocateFailsIfTheTableWakesOnItsOldNode() {
+    assertThat(relocate("{\"serverless\": {\"state\": \"suspending\"}}", ON_NODE_7))
+        .isEqualTo(ExitCode.FAILED);
+    assertThat(err.toString()).contains("is on node 7 again");
+  }
+
+  @Test
+  void relocateFailsIfTheTableIsDropped() {
+    assertThat(relocate("{\"state\": \"dropping\", \"serverless\": {\"state\": \"suspended\"}}"))
+        .isEqualTo(ExitCode.FAILED);
+    assertThat(err.toString()).contains("dropped or replaced during the move");
+  }
+
+  private int relocate(String... polls) {
+    manager.answer("GET /tables/shop", 200, ON_NODE_7).answer("POST /tables/shop/relocate", 202,
+        "{\"serverless\": {\"relocating\": true}}");
+    for (String poll : polls) {
+      manager.answer("GET /tables/shop", 200, poll);
+    }
+    return run("table relocate shop");
   }
 
   @Test

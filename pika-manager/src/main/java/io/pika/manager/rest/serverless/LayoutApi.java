@@ -1,6 +1,7 @@
 package io.pika.manager.rest.serverless;
 
 import io.pika.core.model.ReadConsistency;
+import io.pika.core.model.TableState;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.JsonFields;
@@ -34,13 +35,43 @@ public final class LayoutApi {
     int to = body.integer("to", 0);
     body.end();
     Duration timeout = call.patience();
-    int id = Lookup.table(call).id();
+    TableRecord before = Lookup.table(call);
+    int id = before.id();
     StateChanges.decide(call, new ServerlessRequest.Relocate(id, from, to, "requested by an operator"));
-    TableRecord table = ServerlessApi.await(call, id, now -> !ServerlessViews.isRelocating(now), timeout);
-    ServerlessApi.answer(call, table, ServerlessViews.isRelocating(table)
-        ? call.term().serverless().layouts().waiting().getOrDefault(id,
-            "waiting for the new node to take over")
-        : "");
+    TableRecord table = ServerlessApi.await(call, id, LayoutApi::isOver, timeout);
+    if (!isOver(table)) {
+      ServerlessApi.answer(call, table, ServerlessViews.isRelocating(table)
+          ? call.term().serverless().layouts().waiting().getOrDefault(id,
+              "waiting for the new node to take over")
+          : ServerlessApi.progress(table));
+      return;
+    }
+    // One of several writers may rightly get the range of another, so only a single source is checked.
+    String failure = failure(table, from == 0 && before.ranges().size() == 1 ? before.computeNode() : from);
+    if (!failure.isEmpty()) {
+      throw new ApiError(409, "relocation_failed", "table " + table.name() + " " + failure, "");
+    }
+    ServerlessApi.answer(call, table, "");
+  }
+
+  /** A suspension or a lost writer also ends a move, before the table has left or serves again. */
+  static boolean isOver(TableRecord table) {
+    return table.state() == TableState.DROPPING
+        || (!ServerlessViews.isRelocating(table) && ServerlessApi.isSettled(table));
+  }
+
+  /** What is wrong after a move; empty if nothing is. A source of 0 is not checked. */
+  static String failure(TableRecord table, int source) {
+    if (table.state() == TableState.DROPPING) {
+      return "was dropped during the move";
+    }
+    String error = table.asServerless().activation().error();
+    if (!error.isEmpty()) {
+      return "did not open on its new node: " + error;
+    }
+    return source != 0 && (table.rangeOf(source).isPresent() || table.layout().reader(source).isPresent())
+        ? "is on node " + source + " again"
+        : "";
   }
 
   private static void setCompute(Call call) throws InterruptedException {

@@ -79,7 +79,7 @@ public final class ServerlessApi {
   }
 
   /** A waking table with an error is not settled: its compute node keeps trying. */
-  private static boolean isSettled(TableRecord table) {
+  static boolean isSettled(TableRecord table) {
     return phase(table) == Phase.ACTIVE || phase(table) == Phase.SUSPENDED;
   }
 
@@ -140,7 +140,7 @@ public final class ServerlessApi {
     return table.asServerless().phase();
   }
 
-  private static String progress(TableRecord table) {
+  static String progress(TableRecord table) {
     return switch (phase(table)) {
       case SUSPENDED -> "no compute node is assigned yet";
       case WAKING -> "compute node " + table.computeNode() + " is opening the table";

@@ -49,6 +49,17 @@ final class LayoutApiTest {
   }
 
   @Test
+  void aRelocationIsNotDoneWhileTheTableIsOnItsSource() throws Exception {
+    int writer = cluster.activate();
+    assertThat(LayoutApi.failure(cluster.shop(), writer)).isEqualTo("is on node " + writer + " again");
+    assertThat(LayoutApi.failure(cluster.shop(), writer + 1)).isEmpty();
+    assertThat(cluster.call("POST", RELOCATE, "{}").status()).isEqualTo(202);
+    assertThat(cluster.call("POST", "/tables/shop/suspend?wait=0", "{}").status()).isEqualTo(202);
+    assertThat(view().get("relocating").asBoolean()).isFalse();
+    assertThat(LayoutApi.isOver(cluster.shop())).isFalse();
+  }
+
+  @Test
   void impossibleRelocationsAreRefused() throws Exception {
     assertThat(code(cluster.call("POST", RELOCATE, "{}"))).isEqualTo("table_not_active");
     int writer = cluster.activate();
