@@ -62,6 +62,7 @@ public final class EncryptionCommands implements Callable<Integer> {
     long deadline = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
     String before = api.get("/encryption").path("masterKey").asString("");
     JsonNode status = api.order("POST", "/encryption/rotate", null);
+    String wanted = status.path("masterKey").asString("");
     try (Progress progress = new Progress(screen)) {
       while (status.path("pending").asLong(0) > 0) {
         String pending = TextTable.clean(
@@ -77,6 +78,12 @@ public final class EncryptionCommands implements Callable<Integer> {
       }
     }
     String after = status.path("masterKey").asString("");
+    if (!after.equals(wanted)) {
+      // A manager that takes over wraps the keyrings with the first key of its own file.
+      throw new ApiException(ApiException.Kind.FAILED, "the manager now uses master key " + after
+          + " instead of " + wanted + ", so keep the old master key; give every manager the same"
+          + " master-key-file and rotate again");
+    }
     screen.done(status, "all keyrings are wrapped with master key " + after);
     if (after.equals(before)) {
       screen.hint("the master key did not change; a new one must be the first line of master-key-file");

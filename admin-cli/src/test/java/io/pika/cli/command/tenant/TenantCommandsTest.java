@@ -84,6 +84,14 @@ final class TenantCommandsTest {
   }
 
   @Test
+  void aRotationFailsIfAnotherManagerEndsItWithTheOldKey() {
+    manager.answer("GET /encryption", 200, "{\"masterKey\": \"old\", \"pending\": 0}")
+        .answer("POST /encryption/rotate", 202, "{\"masterKey\": \"new\", \"pending\": 2}");
+    assertThat(run("encryption rotate")).isEqualTo(ExitCode.FAILED);
+    assertThat(err.toString()).contains("master key old instead of new", "keep the old master key");
+  }
+
+  @Test
   void anIncompleteRotationFails() {
     manager.otherwise = "{\"pending\": 2, \"error\": \"no such bucket\"}";
     assertThat(run("encryption rotate --timeout 0")).isEqualTo(ExitCode.FAILED);
