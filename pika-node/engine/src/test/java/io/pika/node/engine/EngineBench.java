@@ -163,7 +163,7 @@ public final class EngineBench implements AutoCloseable, Leadership {
   public String scan(RangeExecutor ranges, int from, int to, long cursor, long count) {
     String[] told = new String[]{""};
     ranges.scan(range(from, to, new Told(0, (number, text) -> told[0] = text)),
-        new ScanQuery(cursor, count, KeyFilter.ALL));
+        () -> new ScanQuery(cursor, count, KeyFilter.ALL), Runnable::run);
     return told[0];
   }
 

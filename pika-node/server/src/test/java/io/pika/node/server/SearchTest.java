@@ -2,8 +2,12 @@ package io.pika.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
+import static org.awaitility.Awaitility.await;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.memory.Charge;
+import io.pika.core.memory.Holder;
+import io.pika.core.memory.TenantMemory;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
@@ -23,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Random;
 import java.util.SequencedMap;
+import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -81,6 +86,34 @@ class SearchTest {
             HELLO 3 --> (server ...
             FT.SEARCH i cook RETURN 1 tags --> (attributes () format STRING results ((id b:3 extra_attributes (tags food) values ())) total_results 1 warning ())
             """);
+  }
+
+  @Test
+  void aLargeSearchOnASharedNodeWaitsForMemoryAndGivesItBack() throws Exception {
+    Transcript.check(client, BOOKS);
+    for (int i = 0; i < 16; i++) {
+      client.call("HSET", "b:big" + i, "tags", "big", "blob", "x".repeat(128 << 10));
+    }
+    node.executor().isolateWhile(() -> true);
+    TenantMemory memory = node.server.memory();
+    memory.limitBytes(10 << 20);
+    FutureTask<Boolean> large = new FutureTask<>(() -> {
+      Transcript.check(client, "FT.AGGREGATE i @tags:{big} LOAD 1 @blob GROUPBY 1 @tags REDUCE COUNT 0 AS n"
+          + " --> (1 (tags big n 16))");
+      return true;
+    });
+
+    try (Charge neighbour = memory.open(999, Holder.NOT_EVICTABLE)) {
+      neighbour.set(memory.limitBytes());
+      Transcript.check(client, "FT.SEARCH i fox LIMIT 0 0 --> (2)");
+      long waits = memory.waits();
+      Thread.ofVirtual().start(large);
+      await().until(() -> memory.waits() > waits);
+      assertThat(large.isDone()).isFalse();
+    }
+
+    assertThat(large.get()).isTrue();
+    await().until(() -> memory.usedBytes() < 1 << 20);
   }
 
   @Test

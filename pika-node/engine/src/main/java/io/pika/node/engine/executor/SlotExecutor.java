@@ -132,7 +132,7 @@ public final class SlotExecutor {
     shared = isShared;
   }
 
-  /** On a shared node, long commands and KEYS charge their memory to the account of their {@linkplain Workers#shareBy share}. */
+  /** On a shared node, long commands, scans and searches charge the account of their {@linkplain Workers#shareBy share}. */
   public void chargeTo(TenantMemory budget) {
     memory = budget;
   }

@@ -30,6 +30,7 @@ import io.pika.proxy.routing.RouterOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
@@ -104,23 +105,33 @@ public final class RangeExecutor {
     });
   }
 
-  /** Replies with all live keys that the filter accepts. If it has to wait for memory, it returns, and starts again on the given threads. */
-  public void keys(RangeTask task, KeyFilter filter, Executor retries) {
+  /**
+   * Runs work that tells how many bytes it holds, and charges them until its reply leaves. If the work has to
+   * wait for memory, this returns, and the work starts again on the given threads.
+   *
+   * @param work answers the task that it is given; it must change nothing before it tells of bytes
+   */
+  public void charged(RangeTask task, Executor retries, BiConsumer<RangeTask, LongConsumer> work) {
     CommandMemory memory = executor.memoryFor(task.table());
-    keys(
-        new RangeTask(task.table(), task.from(), task.to(), task.epoch(), memory.releasedAfter(task.reply())),
-        filter, memory, retries);
+    attempt(new RangeTask(task.table(), task.from(), task.to(), task.epoch(),
+        memory.releasedAfter(task.reply()), task.tagged()), memory, retries, work);
   }
 
-  private void keys(RangeTask task, KeyFilter filter, CommandMemory memory, Executor retries) {
+  private static void attempt(RangeTask task, CommandMemory memory, Executor retries,
+      BiConsumer<RangeTask, LongConsumer> work) {
     try {
-      collectKeys(task, filter, memory);
+      work.accept(task, memory::require);
     } catch (TooMuchWorkException noMemory) {
-      memory.await(() -> retries.execute(() -> keys(task, filter, memory, retries)), task.reply()::done);
+      memory.await(() -> retries.execute(() -> attempt(task, memory, retries, work)), task.reply()::done);
     }
   }
 
-  private void collectKeys(RangeTask task, KeyFilter filter, CommandMemory memory) {
+  /** Replies with all live keys that the filter accepts. It is {@link #charged}. */
+  public void keys(RangeTask task, KeyFilter filter, Executor retries) {
+    charged(task, retries, (own, holds) -> collectKeys(own, filter, holds));
+  }
+
+  private void collectKeys(RangeTask task, KeyFilter filter, LongConsumer holds) {
     answer(task, () -> {
       EncodedKeys found = new EncodedKeys();
       long bytes = 0;
@@ -136,7 +147,7 @@ public final class RangeExecutor {
               return RouterOptions.replyTooLong(maxReplyBytes);
             }
             found.add(page.keys());
-            memory.require(found.bytes());
+            holds.accept(found.bytes());
             after = page.last();
           } while (after != null);
         }
@@ -354,10 +365,26 @@ public final class RangeExecutor {
     return null;
   }
 
-  /** Replies with a cursor and keys, see {@link TableScan}. */
-  public void scan(RangeTask task, ScanQuery query) {
-    answerForSome(task, () -> scans.run(task, query,
-        (slot, after, accepts, limit) -> page(task, slot, after, accepts, limit)));
+  /**
+   * Replies with a cursor and keys, see {@link TableScan}. It is {@link #charged}.
+   *
+   * @param query a new one for each attempt, because WITHTYPE keeps the keys that it has seen
+   */
+  public void scan(RangeTask task, Supplier<ScanQuery> query, Executor retries) {
+    charged(task, retries, (own, holds) -> answerForSome(own, () -> collectPages(own, query.get(), holds)));
+  }
+
+  private Reply collectPages(RangeTask task, ScanQuery query, LongConsumer holds) {
+    int overhead = query.types() == null ? KEY_BYTES : 2 * KEY_BYTES;
+    long[] bytes = {0};
+    return scans.run(task, query, (slot, after, accepts, limit) -> {
+      ScanPage page = page(task, slot, after, accepts, limit);
+      for (byte[] key : page.keys()) {
+        bytes[0] += key.length + overhead;
+      }
+      holds.accept(bytes[0]);
+      return page;
+    });
   }
 
   /** The same, at once and on threads that others wait for. False: that is not possible now, and nothing was answered. */

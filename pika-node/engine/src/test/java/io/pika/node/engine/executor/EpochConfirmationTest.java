@@ -77,7 +77,7 @@ class EpochConfirmationTest {
   void tableWideCommandsLogARecordInEverySlot() {
     RangeExecutor ranges = new RangeExecutor(executor, 1 << 20);
     List<BiConsumer<RangeExecutor, RangeTask>> commands = List.of(RangeExecutor::count,
-        (each, task) -> each.scan(task, FIRST_PAGE), RangeExecutor::flush);
+        (each, task) -> each.scan(task, () -> FIRST_PAGE, Runnable::run), RangeExecutor::flush);
     for (BiConsumer<RangeExecutor, RangeTask> command : commands) {
       RangeTask task = engine.range(0, SLOTS - 1, told);
       assertThat(ranges.scanNow(task, FIRST_PAGE)).isFalse();

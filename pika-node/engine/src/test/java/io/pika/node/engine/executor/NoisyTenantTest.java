@@ -9,6 +9,7 @@ import io.pika.core.memory.Holder;
 import io.pika.core.memory.TenantMemory;
 import io.pika.node.engine.EngineBench;
 import io.pika.node.engine.scan.RangeExecutor;
+import io.pika.node.engine.scan.ScanQuery;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.engine.task.RangeTask;
@@ -266,6 +267,17 @@ class NoisyTenantTest {
 
   @Test
   void keysWaitsForItsTenantsMemoryAndIsChargedUntilItsReplyLeaves() throws LogException {
+    checkWaitsAndIsCharged(
+        task -> new RangeExecutor(executor, 64 << 20).keys(task, KeyFilter.ALL, returning::add));
+  }
+
+  @Test
+  void aLargeScanPageWaitsForItsTenantsMemoryAndIsChargedUntilItsReplyLeaves() throws LogException {
+    checkWaitsAndIsCharged(task -> new RangeExecutor(executor, 64 << 20).scan(task,
+        () -> new ScanQuery(0, 5000, KeyFilter.ALL), returning::add));
+  }
+
+  private void checkWaitsAndIsCharged(Consumer<RangeTask> listKeys) throws LogException {
     engine.bench.run(HEAVY, 0, keys -> {
       for (int i = 0; i < 2000; i++) {
         keys.put(bytes("k".repeat(1000) + i), Entry.string(bytes("v"), 0));
@@ -274,12 +286,12 @@ class NoisyTenantTest {
     List<Long> charged = new CopyOnWriteArrayList<>();
     RangeTask task = engine.range(0, 0, new EngineBench.Told(0, (_, text) -> {
       charged.add(memory.usedBytes());
-      told.add(text.chars().filter(c -> c == ',').count() + 1 + " keys");
+      told.add(text.chars().filter(c -> c == 'k').count() / 1000 + " keys");
     }));
 
     try (Charge unread = memory.open(HEAVY, Holder.NOT_EVICTABLE)) {
       unread.set(BUDGET_BYTES);
-      new RangeExecutor(executor, 64 << 20).keys(task, KeyFilter.ALL, returning::add);
+      listKeys.accept(task);
       assertThat(told).isEmpty();
     }
 

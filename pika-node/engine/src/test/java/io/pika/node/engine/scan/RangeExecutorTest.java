@@ -276,7 +276,7 @@ class RangeExecutorTest {
     ranges = new RangeExecutor(engine.executor(), 64 << 20);
     Map<String, Consumer<RangeTask>> reads = Map.of(":1", ranges::count, "[a]",
         task -> ranges.keys(task, KeyFilter.ALL, Runnable::run), "[0, [a]]",
-        task -> ranges.scan(task, new ScanQuery(0, 10, KeyFilter.ALL)));
+        task -> ranges.scan(task, () -> new ScanQuery(0, 10, KeyFilter.ALL), Runnable::run));
 
     reads.forEach((reply, read) -> {
       engine.epoch += 2;

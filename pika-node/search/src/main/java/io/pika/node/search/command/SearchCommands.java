@@ -30,6 +30,8 @@ import java.util.random.RandomGenerator;
 /** Runs the FT commands of clients. Blocks; thread-safe. */
 public final class SearchCommands {
   private static final int MAX_REQUEST_BYTES = 1 << 20;
+  /** The leaders' encoded results, and the hits that are read from them. */
+  private static final int HIT_COPIES = 2;
   /** Clients compare these two with Redis's texts, which have no error code. */
   private static final String UNKNOWN_INDEX = "Unknown index name";
   private static final String INDEX_EXISTS = "Index already exists";
@@ -41,8 +43,10 @@ public final class SearchCommands {
    *
    * @param permits whether the user has an access to all keys with a prefix
    * @param rowsRead is told of the index rows that the leaders have read
+   * @param holds is told how many bytes the merge of their results needs
    */
-  public record Caller(TableLeaders leaders, BiPredicate<Bytes, KeyAccess> permits, LongConsumer rowsRead) {
+  public record Caller(TableLeaders leaders, BiPredicate<Bytes, KeyAccess> permits, LongConsumer rowsRead,
+      LongConsumer holds) {
     private Schema checked(Schema schema, KeyAccess access) {
       if (!schema.prefixes().stream().allMatch(prefix -> permits.test(prefix, access))) {
         throw new RefusalException("NOPERM this user has no permissions to access all keys of the index");
@@ -86,7 +90,7 @@ public final class SearchCommands {
     Catalog.Index index = caller.index(catalog, name, "ERR " + name + ": no such index");
     ParsedSearch search = SearchStep.parse(request, index.schema());
     Retrieval retrieval = search.retrieval();
-    SearchBudget budget = retrieval.options().newBudget();
+    SearchBudget budget = retrieval.options().newBudget(bytes -> caller.holds.accept(HIT_COPIES * bytes));
     List<byte[]> command = List.of(request.args());
     Scoring scoring = Scoring.NONE;
     if (retrieval.needsScoring()) {

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /** The steps that read one index, over the slots of a task. */
@@ -31,6 +32,8 @@ record RangeSearch(IndexReader.Target target) {
   /** More postings of a word in one slot hardly change its weight. */
   private static final int MAX_COUNTED_POSTINGS = 65_536;
   private static final long PURGE_MILLIS = 2000;
+  /** The hits, and the buffer that doubles while they are encoded. */
+  private static final int HIT_COPIES = 3;
 
   private record Found(SlotQuery slot, Hit hit) {}
 
@@ -62,7 +65,7 @@ record RangeSearch(IndexReader.Target target) {
 
   RowWriter statistics(Request command) {
     Retrieval retrieval = SearchStep.parse(command, schema()).retrieval();
-    SearchBudget budget = retrieval.options().newBudget();
+    SearchBudget budget = retrieval.options().newBudget(_ -> {});
     Scoring[] sum = {Scoring.NONE};
     forEachSlot(budget, reader -> {
       if (reader.state().documents() > 0) {
@@ -81,10 +84,10 @@ record RangeSearch(IndexReader.Target target) {
     return documents.size();
   }
 
-  RowWriter retrieve(Request command, Scoring scoring) {
+  RowWriter retrieve(Request command, Scoring scoring, LongConsumer holds) {
     Schema schema = schema();
     Retrieval retrieval = SearchStep.parse(command, schema).retrieval();
-    SearchBudget budget = retrieval.options().newBudget();
+    SearchBudget budget = retrieval.options().newBudget(bytes -> holds.accept(HIT_COPIES * bytes));
     VectorQuery knn = retrieval.query().knn();
     Best<Found> best = new Best<>(knn == null ? retrieval.count() : (long) knn.bound(),
         Comparator.comparing(Found::hit, knn == null ? retrieval.order() : Hit.NEAREST_FIRST),

@@ -12,7 +12,9 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.IntUnaryOperator;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -23,12 +25,13 @@ import java.util.stream.IntStream;
  * @param decidingSlots by table, the slot whose catalog decides
  */
 public record SearchLeader(RangeExecutor ranges, SlotIndexer indexer, IntUnaryOperator decidingSlots) {
-  public void run(RangeTask task, Request request) {
-    ranges.answer(task,
-        () -> Reply.array(step(task, request).stream().map(result -> Reply.bulk(result.toArray())).toList()));
+  /** @param retries where a search starts again after it has waited for memory */
+  public void run(RangeTask task, Request request, Executor retries) {
+    ranges.charged(task, retries, (own, holds) -> ranges.answer(own, () -> Reply
+        .array(step(own, request, holds).stream().map(result -> Reply.bulk(result.toArray())).toList())));
   }
 
-  private Optional<RowWriter> step(RangeTask task, Request request) {
+  private Optional<RowWriter> step(RangeTask task, Request request, LongConsumer holds) {
     RowReader in = new RowReader(request.arg(2));
     Supplier<RangeSearch> search = () -> new RangeSearch(
         new IndexReader.Target(ranges, indexer, task, in.number(), in.number()));
@@ -39,7 +42,7 @@ public record SearchLeader(RangeExecutor ranges, SlotIndexer indexer, IntUnaryOp
       case ADOPT -> Optional.of(adopt(task, Catalog.decode(in.bytes())));
       case DESCRIBE -> Optional.of(search.get().describe());
       case STATISTICS -> Optional.of(search.get().statistics(command.get()));
-      case RETRIEVE -> Optional.of(search.get().retrieve(command.get(), Scoring.read(in)));
+      case RETRIEVE -> Optional.of(search.get().retrieve(command.get(), Scoring.read(in), holds));
       case PURGE -> {
         ranges.requireWrites();
         yield Optional.of(search.get().purge());

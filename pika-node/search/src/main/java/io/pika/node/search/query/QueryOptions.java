@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
 
 /** The options that FT.SEARCH and FT.AGGREGATE share. They are set while the command is parsed. */
 public final class QueryOptions {
@@ -88,8 +89,9 @@ public final class QueryOptions {
     return scorer;
   }
 
-  public SearchBudget newBudget() {
+  /** See {@link SearchBudget#SearchBudget(long, LongConsumer)}. */
+  public SearchBudget newBudget(LongConsumer holds) {
     return new SearchBudget(
-        timeoutMs == 0 ? SearchBudget.MAX_MILLIS : Math.min(timeoutMs, SearchBudget.MAX_MILLIS));
+        timeoutMs == 0 ? SearchBudget.MAX_MILLIS : Math.min(timeoutMs, SearchBudget.MAX_MILLIS), holds);
   }
 }

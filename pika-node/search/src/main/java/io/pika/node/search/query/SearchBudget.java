@@ -2,6 +2,7 @@ package io.pika.node.search.query;
 
 import io.pika.proxy.protocol.RefusalException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /** Bounds the time and memory of one search on one node, and counts what it reads. For one thread. */
 public final class SearchBudget {
@@ -11,11 +12,18 @@ public final class SearchBudget {
   private static final int STEPS_PER_CHECK = 4096;
 
   private final long deadlineNanos;
+  private final LongConsumer holds;
   private long steps;
   private long heldBytes;
   private long rowsRead;
 
   public SearchBudget(long millis) {
+    this(millis, _ -> {});
+  }
+
+  /** @param holds is told how many bytes the search needs in all, and may throw to stop it */
+  public SearchBudget(long millis, LongConsumer holds) {
+    this.holds = holds;
     deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
@@ -55,5 +63,6 @@ public final class SearchBudget {
       throw new RefusalException(
           "ERR the results need more than " + MAX_BYTES + " bytes; narrow the query, or use LIMIT or RETURN");
     }
+    holds.accept(heldBytes + bytes);
   }
 }

@@ -19,6 +19,7 @@ import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.CommandSpans;
+import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -82,16 +83,16 @@ public final class RangeCommands implements RangeRunner {
         case DBSIZE -> count(task, args);
         case FLUSHDB, FLUSHALL -> flush(task, args);
         case KEYS -> executor.keys(task, narrowed(task, request, ScanOptions.matching(args.takeBytes())),
-            retry -> pool.again(task.table(), retry));
+            retries(task));
         case RANDOMKEY -> executor.randomKey(task, random);
-        case SCAN -> executor.scan(task, scanQuery(task, request));
+        case SCAN -> executor.scan(task, () -> scanQuery(task, request), retries(task));
         case SCANX -> executor.ordered(task, KeyRangeOptions.parseFrom(args));
         case PKSCANRANGE -> executor.ordered(task, KeyRangeOptions.parse(args, Order.UP));
         case PKRSCANRANGE -> executor.ordered(task, KeyRangeOptions.parse(args, Order.DOWN));
         case PKPATTERNMATCHDEL ->
           executor.delete(task, narrowed(task, request, ScanOptions.matchingOfType(args)));
         case WAIT -> executor.whenFollowed(task, (int) args.takeLong(), args.takeLong());
-        case PKSEARCH -> search.run(task, request);
+        case PKSEARCH -> search.run(task, request, retries(task));
         case WAITAOF -> executor.syncLog(task);
         case SLOTSINFO -> executor.countBySlot(task, (int) args.takeLong(), (int) args.takeLong());
         case null, default -> throw new IllegalStateException(request + " does not run over a table");
@@ -102,6 +103,10 @@ public final class RangeCommands implements RangeRunner {
       LOG.error("{} failed", request, bug);
       task.reply().done(FAILED);
     }
+  }
+
+  private Executor retries(RangeTask task) {
+    return retry -> pool.again(task.table(), retry);
   }
 
   /** Keys of all types, and all their elements, lie together by slot: what is named less is only checked. */

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.pika.core.model.Table;
 import io.pika.node.acl.User;
+import io.pika.node.engine.executor.CommandMemory;
 import io.pika.node.engine.executor.Workers;
 import io.pika.node.search.command.SearchCommands;
 import io.pika.node.search.command.TableLeaders;
@@ -24,13 +25,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs a session's search commands on a pool, where they wait for the table's leaders. Other commands pass through. */
 public record SearchRouter(SearchCommands commands, Router router, TableUsers users, Workers pool,
-    LongAdder rowsRead,
+    LongAdder rowsRead, IntFunction<CommandMemory> memoryOfTable,
     Dispatcher.KeyCommands others) implements Dispatcher.KeyCommands {
   private static final Logger LOG = LoggerFactory.getLogger(SearchRouter.class);
   private static final Reply.Err OVERLOADED = Reply
@@ -50,12 +52,21 @@ public record SearchRouter(SearchCommands commands, Router router, TableUsers us
     // The connection may close and release its buffer meanwhile.
     Request copy = Request.of(request.args());
     User user = users.of(connection.session());
+    // The merge cannot wait for memory: it has a worker, and the leaders' results have already arrived.
+    CommandMemory memory = memoryOfTable.apply(table.id());
     var caller = new SearchCommands.Caller(new Leaders(router, table),
         (prefix, access) -> user == null || user.mayUseKeysWith(prefix, access, copy), rows -> {
           rowsRead.add(rows);
           reply.addRowsRead(rows);
-        });
-    if (!pool.offer(table.id(), () -> reply.complete(execute(copy, caller)))) {
+        }, memory::count);
+    Runnable search = () -> {
+      try {
+        reply.complete(execute(copy, caller));
+      } finally {
+        memory.release();
+      }
+    };
+    if (!pool.offer(table.id(), search)) {
       reply.complete(OVERLOADED);
     }
   }
