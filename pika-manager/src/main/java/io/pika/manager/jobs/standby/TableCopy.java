@@ -243,7 +243,8 @@ final class TableCopy {
       completeMs = Math.max(completeMs, wanted.getCompleteMs() == 0 ? checkpointMs : wanted.getCompleteMs());
     }
     // Data can arrive before the descriptor that gives it another name, and before a checkpoint that lists a new table.
-    if (appliedVersion >= Math.max(1, wanted.getDescriptorVersion())) {
+    // A manager that has just started knows no earlier time.
+    if (completeMs == 0 || appliedVersion >= Math.max(1, wanted.getDescriptorVersion())) {
       completeMs = Math.max(completeMs, Math.min(lastWriteMs, checkpointMs));
     }
     return completeMs;
