@@ -165,17 +165,15 @@ final class ForwardedFrame implements ForwardedBatches.Receiver {
     @Override
     @SuppressWarnings("ReferenceEquality") // A script could return an equal error.
     public void done(Reply reply) {
-      try {
-        replies[index] = reply == Tagged.SKIPPED
-            ? null
-            : context.held.holdIfLarge(request, Objects.requireNonNull(command.request().command()), reply);
-        if (PeerRequests.isUnconfirmed(context.leadership, request, reply)) {
-          unconfirmed = true;
-        }
-        end();
-      } finally {
-        context.tasks.answered(table(), counted);
+      // First, because a large reply is charged again when it is held.
+      context.tasks.answered(table(), counted);
+      replies[index] = reply == Tagged.SKIPPED
+          ? null
+          : context.held.holdIfLarge(request, Objects.requireNonNull(command.request().command()), reply);
+      if (PeerRequests.isUnconfirmed(context.leadership, request, reply)) {
+        unconfirmed = true;
       }
+      end();
     }
 
     @Override

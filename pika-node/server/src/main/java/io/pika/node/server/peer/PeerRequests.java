@@ -294,11 +294,9 @@ public final class PeerRequests implements PeerService {
 
         @Override
         public void done(Reply answered) {
-          try {
-            reply.done(answered);
-          } finally {
-            tasks.answered(forwarded.table(), counted);
-          }
+          // First, because a large reply is charged again when it is held.
+          tasks.answered(forwarded.table(), counted);
+          reply.done(answered);
         }
 
         @Override
