@@ -212,7 +212,7 @@ public final class NodeServer implements AutoCloseable {
             parts.random(), scripts, longReplies)
         .around(keyEvents::observed));
     this.sync = new SyncCommands(parts, users, this::router);
-    this.tableWide = new TableWideCommands(parts, pools, memory, shares::shareOf);
+    this.tableWide = new TableWideCommands(parts, pools, memory);
     this.ranges = sync.around(tableWide.atLeader());
     this.activator = new Activator(parts.topology(), parts.waker(), parts.upstream(), parts.timer(),
         parts.wakeTimeout());

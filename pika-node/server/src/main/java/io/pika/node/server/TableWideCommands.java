@@ -6,7 +6,6 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.core.memory.TenantMemory;
 import io.pika.core.model.Partitioner;
 import io.pika.node.command.registry.TableSlots;
-import io.pika.node.engine.executor.CommandMemory;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.scan.RangeExecutor;
 import io.pika.node.search.command.SearchCommands;
@@ -24,20 +23,19 @@ import io.pika.proxy.routing.RouterOptions;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntFunction;
-import java.util.function.IntUnaryOperator;
 
 /** Wires the commands over whole tables, among them both halves of search. */
 final class TableWideCommands implements MeterBinder {
   private final ServerParts parts;
   private final ThreadPools pools;
-  private final IntFunction<CommandMemory> memoryOfTable;
+  private final TenantMemory memory;
   private final SlotIndexer indexer = new SlotIndexer();
   private final LongAdder rowsRead = new LongAdder();
 
-  TableWideCommands(ServerParts parts, ThreadPools pools, TenantMemory memory, IntUnaryOperator accounts) {
+  TableWideCommands(ServerParts parts, ThreadPools pools, TenantMemory memory) {
     this.parts = parts;
     this.pools = pools;
-    this.memoryOfTable = table -> new CommandMemory(memory, accounts.applyAsInt(table));
+    this.memory = memory;
   }
 
   /** What this node runs for the slots that it leads. */
@@ -56,7 +54,7 @@ final class TableWideCommands implements MeterBinder {
 
   Dispatcher.KeyCommands withSearch(Dispatcher.KeyCommands others, Router router, TableUsers users) {
     return new SearchRouter(new SearchCommands(parts.clock(), parts.random()), router, users, pools.searches,
-        rowsRead, memoryOfTable, others);
+        rowsRead, memory, others);
   }
 
   @Override

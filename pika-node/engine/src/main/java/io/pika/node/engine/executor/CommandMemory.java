@@ -28,7 +28,7 @@ public final class CommandMemory {
   /** The reservation to wait for; 0 unless the command was stopped. */
   private long wantedBytes;
 
-  public CommandMemory(@Nullable TenantMemory memory, int account) {
+  CommandMemory(@Nullable TenantMemory memory, int account) {
     this.memory = memory;
     this.account = account;
   }
@@ -53,11 +53,8 @@ public final class CommandMemory {
     }
   }
 
-  /**
-   * The same for a command that has another reservation, or cannot start again. It is never stopped, because
-   * commands that hold and wait can deadlock.
-   */
-  public void count(long bytes) {
+  /** The same for a command that has another reservation. It is never stopped, because commands that hold and wait can deadlock. */
+  void count(long bytes) {
     if (memory != null && bytes > UNCHARGED_BYTES) {
       charge = charge == null ? memory.open(account, Holder.NOT_EVICTABLE) : charge;
       charge.set(Math.max(charge.bytes(), Math.min(bytes, memory.limitBytes() / 8)));
@@ -123,7 +120,7 @@ public final class CommandMemory {
     };
   }
 
-  public void release() {
+  void release() {
     if (charge != null) {
       charge.close();
       charge = null;

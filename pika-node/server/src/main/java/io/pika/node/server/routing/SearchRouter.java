@@ -2,15 +2,18 @@ package io.pika.node.server.routing;
 
 import static java.util.Objects.requireNonNull;
 
+import io.pika.core.memory.Charge;
+import io.pika.core.memory.Holder;
+import io.pika.core.memory.TenantMemory;
 import io.pika.core.model.Table;
 import io.pika.node.acl.User;
-import io.pika.node.engine.executor.CommandMemory;
 import io.pika.node.engine.executor.Workers;
 import io.pika.node.search.command.SearchCommands;
 import io.pika.node.search.command.TableLeaders;
 import io.pika.node.search.schema.RowReader;
 import io.pika.node.server.auth.TableUsers;
 import io.pika.node.server.connection.ClientConnection;
+import io.pika.node.server.connection.ClientMemory;
 import io.pika.node.server.connection.Dispatcher;
 import io.pika.node.server.connection.PendingReply;
 import io.pika.proxy.protocol.Group;
@@ -25,16 +28,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs a session's search commands on a pool, where they wait for the table's leaders. Other commands pass through. */
 public record SearchRouter(SearchCommands commands, Router router, TableUsers users, Workers pool,
-    LongAdder rowsRead, IntFunction<CommandMemory> memoryOfTable,
+    LongAdder rowsRead, TenantMemory memory,
     Dispatcher.KeyCommands others) implements Dispatcher.KeyCommands {
   private static final Logger LOG = LoggerFactory.getLogger(SearchRouter.class);
+  private static final long CHARGE_STEP_BYTES = 256 << 10;
   private static final Reply.Err OVERLOADED = Reply
       .error("TRYAGAIN too many search commands are running on this node");
   /** The router answers by its own deadline, well before this. */
@@ -53,21 +56,30 @@ public record SearchRouter(SearchCommands commands, Router router, TableUsers us
     Request copy = Request.of(request.args());
     User user = users.of(connection.session());
     // The merge cannot wait for memory: it has a worker, and the leaders' results have already arrived.
-    CommandMemory memory = memoryOfTable.apply(table.id());
+    Charge charge = memory.open(ClientMemory.accountOf(connection.session()), Holder.NOT_EVICTABLE);
     var caller = new SearchCommands.Caller(new Leaders(router, table),
         (prefix, access) -> user == null || user.mayUseKeysWith(prefix, access, copy), rows -> {
           rowsRead.add(rows);
           reply.addRowsRead(rows);
-        }, memory::count);
+        }, bytes -> count(charge, bytes));
     Runnable search = () -> {
       try {
         reply.complete(execute(copy, caller));
       } finally {
-        memory.release();
+        charge.close();
       }
     };
     if (!pool.offer(table.id(), search)) {
+      charge.close();
       reply.complete(OVERLOADED);
+    }
+  }
+
+  /** The size is an estimate, so it is capped: it must not get the clients of other tenants evicted. */
+  private void count(Charge charge, long bytes) {
+    long capped = Math.min(bytes, memory.limitBytes() / 8);
+    if (capped > charge.bytes() + CHARGE_STEP_BYTES) {
+      charge.set(capped);
     }
   }
 
