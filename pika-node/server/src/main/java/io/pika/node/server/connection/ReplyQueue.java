@@ -194,7 +194,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
 
   /** Replies that come from now on until {@link #endTurn} wait for it. */
   void beginTurn() {
-    inTurn = true;
+    inTurn = !closed;
   }
 
   /** Sends all that is ready. */
@@ -544,6 +544,8 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   /** The connection is gone: replies that are there are let go; those that come later are too, when they come. */
   void close() {
     closed = true;
+    // The turn in which it closed may never end, and later replies would keep their buffers.
+    inTurn = false;
     messageRest = null;
     if (fetch != null) {
       fetch.giveUp();

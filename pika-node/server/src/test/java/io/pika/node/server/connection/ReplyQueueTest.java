@@ -66,6 +66,20 @@ class ReplyQueueTest {
   }
 
   @Test
+  void aReplyIsReleasedThoughItsConnectionClosedDuringATurn() {
+    PendingReply place = expect();
+    replies.beginTurn();
+    replies.close();
+    ByteBuf late = Unpooled.copiedBuffer(NIL, US_ASCII);
+
+    place.complete(new Reply.Raw(late));
+    channel.runPendingTasks();
+
+    assertThat(late.refCnt()).isZero();
+    assertThat(replies.isEmpty()).isTrue();
+  }
+
+  @Test
   void repliesOfAClientThatIsGoneDoNotWaitForAnEarlierOne() {
     PendingReply first = expect();
     PendingReply second = expect();
