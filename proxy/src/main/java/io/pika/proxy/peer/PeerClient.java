@@ -13,12 +13,12 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.collection.IntObjectHashMap;
 import io.pika.core.model.NodeInfo;
 import java.net.InetSocketAddress;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One connection to one node, opened by the first request and again by the first one after it was lost. Requests
- * are pipelined in the order of {@link #send}; answers may come in any order. What arrives during one turn of
+ * of a table are pipelined in the order of {@link #send}; answers may come in any order. What arrives during one turn of
  * the event loop goes out with one flush.
  *
  * <p>Bounded by count and bytes of the requests that have no outcome yet; more are not sent, with
@@ -68,7 +68,8 @@ final class PeerClient {
   private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicLong inFlightBytes = new AtomicLong();
 
-  private final ArrayDeque<Pending> unsent = new ArrayDeque<>();
+  private final SendQueue<Pending> unsent = new SendQueue<>(pending -> pending.request.table(),
+      pending -> pending.bytes);
   private final IntObjectHashMap<Pending> sent = new IntObjectHashMap<>();
   private final SlotFence fence = new SlotFence();
   private NodeInfo node;
@@ -342,7 +343,7 @@ final class PeerClient {
     boolean wrote = false;
     long nowMs = unsent.isEmpty() ? 0 : shared.timer().nowMs();
     while (!unsent.isEmpty() && open.isWritable()) {
-      write(unsent.remove(), out, nowMs);
+      write(Objects.requireNonNull(unsent.poll()), out, nowMs);
       wrote = true;
     }
     if (wrote) {
