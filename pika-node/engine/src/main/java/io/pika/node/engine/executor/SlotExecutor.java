@@ -55,7 +55,9 @@ public final class SlotExecutor {
   static final long MAX_REPLY_BYTES = 16 << 20;
   /** What an event loop does before it looks after its other clients: some milliseconds. */
   static final long STEPS_AT_ONCE = 10_000;
-  /** The same for a tenant whose long commands are queueing, or that writes into a full buffer. */
+  /** Storing a longer request exceeds those steps, which the event loop would find out only after copying it. */
+  private static final long LONG_REQUEST_BYTES = STEPS_AT_ONCE << 10;
+  /** The steps for a tenant whose long commands are queueing, or that writes into a full buffer. */
   static final long FEW_STEPS = 256;
   public static final Reply.Err INTERNAL = Reply.error("ERR internal error");
   public static final Reply.Err UNREADABLE = Reply.error("ERR the disk cannot be read, see the node's log");
@@ -337,7 +339,8 @@ public final class SlotExecutor {
 
   private static boolean isLong(SlotTask task) {
     return switch (task.job()) {
-      case KeyHandler _,TransactionStep _ -> task.request().mayTakeLong();
+      case KeyHandler _ -> task.request().mayTakeLong() || task.request().rawLength() > LONG_REQUEST_BYTES;
+      case TransactionStep _ -> task.request().mayTakeLong();
       case Transaction transaction -> transaction.mayTakeLong();
       case Block _,Watch _,Unblock _ -> false;
     };
