@@ -2,6 +2,7 @@ package io.pika.proxy.peer;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplySize;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class ServerConnection extends FrameReader {
   /** Bytes of answers that have not been handed to the socket at which there is no room for more. */
   private static final long MAX_ARRIVING_BYTES = 16 << 20;
+  /** Nothing can overtake what is in the socket's buffer, and Linux would let that grow to tens of megabytes. */
+  private static final int RECEIVE_BUFFER_BYTES = 512 << 10;
 
   private final int node;
   private final PeerService.Session session;
@@ -101,6 +104,7 @@ final class ServerConnection extends FrameReader {
   @Override
   public void handlerAdded(ChannelHandlerContext added) {
     context = added;
+    added.channel().config().setOption(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
     writer = new FrameWriter(added, stats);
     stats.connections().increment();
   }
