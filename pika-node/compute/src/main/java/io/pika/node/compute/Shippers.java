@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,8 @@ final class Shippers implements AutoCloseable {
   /** Also the most appends of this node that can share a raft entry. */
   private static final int MAX_THREADS = 64;
 
+  /** Large appends take turns. Side by side they would end no sooner, and take the CPU from the event loops and from small appends. */
+  final Semaphore largeAppends = new Semaphore(1, true);
   private final NodeLog log;
   /** Reuses the thread that was idle last, whose CPU caches are the warmest. */
   private final ExecutorService threads = Executors

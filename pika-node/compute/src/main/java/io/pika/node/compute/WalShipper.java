@@ -25,6 +25,7 @@ final class WalShipper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WalShipper.class);
   /** Small enough for one raft entry after encryption. Only a single frame makes a larger append. */
   static final int BATCH_BYTES = 384 << 10;
+  private static final int LARGE_APPEND_BYTES = 4 << 20;
   private static final Duration RETRY = Duration.ofMillis(50);
   /** After this the node gives up its table: it may be the only one that is cut off from the WAL. */
   private static final Duration MAX_OUTAGE = Duration.ofSeconds(15);
@@ -100,7 +101,7 @@ final class WalShipper implements AutoCloseable {
       }
       if (commits.wantsAppend() || commits.isFull()) {
         delay.await(frames::unshippedBytes, frames::awaitUnshipped);
-        ship(nextBatch(buffers.cursor(), buffers.records()));
+        shipNext(buffers);
         shippedAtNanos = System.nanoTime();
       }
       scheduled.set(false);
@@ -113,6 +114,22 @@ final class WalShipper implements AutoCloseable {
       failure = "the compute node cannot append its log to the WAL";
     }
     return false;
+  }
+
+  private void shipNext(Shippers.Buffers buffers)
+      throws IOException, LogCursor.GoneException, WalException, InterruptedException {
+    TableFrames.Ref first = frames.peek();
+    boolean isLarge = first != null && first.recordBytes() > LARGE_APPEND_BYTES;
+    if (isLarge) {
+      shippers.largeAppends.acquire();
+    }
+    try {
+      ship(nextBatch(buffers.cursor(), buffers.records()));
+    } finally {
+      if (isLarge) {
+        shippers.largeAppends.release();
+      }
+    }
   }
 
   /** Whole frames. A batch ends at a flush mark, which needs its offset. */
