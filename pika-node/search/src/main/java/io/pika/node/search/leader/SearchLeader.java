@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  * @param decidingSlots by table, the slot whose catalog decides
  */
 public record SearchLeader(RangeExecutor ranges, SlotIndexer indexer, IntUnaryOperator decidingSlots) {
-  /** @param retries where a search starts again after it has waited for memory */
+  /** A search that has waited for memory starts again on the given executor. */
   public void run(RangeTask task, Request request, Executor retries) {
     ranges.charged(task, retries, (own, holds) -> ranges.answer(own, () -> Reply
         .array(step(own, request, holds).stream().map(result -> Reply.bulk(result.toArray())).toList())));
