@@ -124,7 +124,7 @@ Usage: ./pika soak [SEEDS | scenarios | serverless | neighbours | operations | t
   ./pika soak SEEDS        the simulations, each with that many seeds
   ./pika soak scenarios    the integration tests that ./pika test --all skips
   ./pika soak serverless   100 faults in an encrypted serverless cluster; takes -Dpika.faults=N and -Dpika.seed=N
-  ./pika soak neighbours   heavy tenants beside a quiet one, on a standalone server and on a cluster; about 12 minutes;
+  ./pika soak neighbours   heavy tenants beside a quiet one, on a standalone server and on a cluster; about 25 minutes;
                            takes -Dpika.cells=REGEX and -Dpika.cell-ms=N
   ./pika soak operations   30 minutes of stalled, full and unmounted disks and pauses; needs root; takes -Dpika.minutes=N
   ./pika soak tiering      5 GB on MinIO through 500 MB of caches; needs 20 GB of disk; takes -Dpika.megabytes=N
