@@ -98,12 +98,16 @@ record ConcurrentEdits(Page page, RespConnection client) {
 
   void setTtlAndDelete() throws IOException {
     open("string");
+    Locator facts = page.locator(".key-view .facts");
+    String withOldTtl = facts.textContent();
     button("Set TTL").click();
     call("PERSIST string");
     field("TTL in seconds").fill("900");
     submit();
     overwrite("The TTL has changed");
     assertThat(call("TTL string").number()).isBetween(1L, 900L);
+    // The page reloads the key, and must not see the client's next write.
+    assertThat(facts).not().hasText(withOldTtl);
 
     button("Delete key").click();
     call("SET string a-longer-value");
