@@ -11,11 +11,13 @@ public final class FeatureLevel {
   public static final int SERVERLESS = 2;
   /** The object store's marker, automatic metadata backups, archived usage, shared compute nodes, shared databases, eviction and restores in place. */
   public static final int SAFEGUARDS = 3;
+  /** Block format version 4 in the object store. */
+  public static final int LARGE_TABLES = 4;
 
   /** The lowest level this build supports. */
   public static final int MIN = CLASSIC;
   /** The highest level this build supports; new clusters start here. */
-  public static final int MAX = SAFEGUARDS;
+  public static final int MAX = LARGE_TABLES;
 
   private FeatureLevel() {}
 }

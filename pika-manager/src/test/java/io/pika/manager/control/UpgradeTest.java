@@ -67,6 +67,23 @@ final class UpgradeTest {
   }
 
   @Test
+  void aLevelThreeNodeStopsFinalizingAndIsRefusedAfterwards() throws Exception {
+    ServerlessSim.Node node = sim.newNode("old", "", NodeRole.DATA);
+    node.level = FeatureLevel.SAFEGUARDS;
+    sim.start(node);
+    assertThat(sim.refused(sim.term().upgrade().request()).message())
+        .contains("node 1 at old:1 supports only level 3");
+
+    node.level = FeatureLevel.MAX;
+    sim.start(node);
+    sim.run(500);
+    sim.accepted(sim.term().upgrade().request());
+    node.level = FeatureLevel.SAFEGUARDS;
+    assertThat(sim.refused(sim.registration(node)).message())
+        .contains("it supports feature level 3, and the cluster is at level " + FeatureLevel.MAX);
+  }
+
+  @Test
   void aDowngradeThatRacesWithFinalizeStopsIt() throws Exception {
     ServerlessSim.Node node = sim.node(sim.start(NodeRole.DATA));
     Request request = sim.term().upgrade().request();
