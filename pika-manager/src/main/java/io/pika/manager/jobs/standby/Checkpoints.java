@@ -1,5 +1,6 @@
 package io.pika.manager.jobs.standby;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.rpc.ObjectsProto.StandbyCheckpoint;
 import io.pika.manager.jobs.objects.ManagerObjects;
 import java.io.ByteArrayInputStream;
@@ -16,17 +17,21 @@ import java.util.zip.InflaterInputStream;
 /**
  * A primary's checkpoints, named by their time.
  *
- * <pre>| version 1 | zlib stream of a StandbyCheckpoint |</pre>
+ * <pre>| version u8 | zlib stream of a StandbyCheckpoint |</pre>
+ *
+ * Both versions have the same content. Version 2 stops a standby that cannot read the objects of feature
+ * level 4, which would otherwise share the deltas unread and report its tables as current.
  */
 record Checkpoints(ManagerObjects objects) {
   private static final String DIRECTORY = "standby/";
-  private static final int VERSION = 1;
+  private static final int FIRST_VERSION = 1;
+  private static final int LARGE_TABLES_VERSION = 2;
   /** A delete may be replicated before the next checkpoint is. */
   private static final int KEPT = 10;
 
-  static byte[] encode(StandbyCheckpoint checkpoint) throws IOException {
+  static byte[] encode(StandbyCheckpoint checkpoint, int featureLevel) throws IOException {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
-    content.write(VERSION);
+    content.write(featureLevel >= FeatureLevel.LARGE_TABLES ? LARGE_TABLES_VERSION : FIRST_VERSION);
     try (OutputStream out = new DeflaterOutputStream(content)) {
       checkpoint.writeTo(out);
     }
@@ -37,7 +42,7 @@ record Checkpoints(ManagerObjects objects) {
   }
 
   static StandbyCheckpoint decode(byte[] content) throws IOException {
-    if (content.length == 0 || content[0] != VERSION) {
+    if (content.length == 0 || content[0] < FIRST_VERSION || content[0] > LARGE_TABLES_VERSION) {
       throw new IOException("the primary's checkpoint has an unknown format; upgrade the standby");
     }
     try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(content, 1, content.length - 1))) {
@@ -46,9 +51,9 @@ record Checkpoints(ManagerObjects objects) {
   }
 
   /** Returns the name. */
-  String put(StandbyCheckpoint checkpoint) throws IOException {
+  String put(StandbyCheckpoint checkpoint, int featureLevel) throws IOException {
     String name = name(checkpoint.getTimeMs());
-    objects.put(name, encode(checkpoint));
+    objects.put(name, encode(checkpoint, featureLevel));
     return name;
   }
 

@@ -68,8 +68,9 @@ final class Primary implements StandbyRounds.Round {
     if (written == null) {
       written = new ArrayList<>(checkpoints.namesAfter(0));
     }
-    written.add(checkpoints.put(StandbyCheckpoint.newBuilder().setTimeMs(startMs).setFenced(last)
-        .addAllTables(tables.stream().map(Known::entry).toList()).build()));
+    StandbyCheckpoint checkpoint = StandbyCheckpoint.newBuilder().setTimeMs(startMs).setFenced(last)
+        .addAllTables(tables.stream().map(Known::entry).toList()).build();
+    written.add(checkpoints.put(checkpoint, term.state().config().featureLevel()));
     checkpoints.prune(written);
     return new StandbyStatus(startMs, tables.stream().mapToLong(Known::completeMs).min().orElse(startMs),
         last, tables.size(), List.of(), List.of(),

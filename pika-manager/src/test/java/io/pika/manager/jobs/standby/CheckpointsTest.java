@@ -3,6 +3,7 @@ package io.pika.manager.jobs.standby;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.rpc.ObjectsProto.StandbyCheckpoint;
 import io.pika.core.rpc.ObjectsProto.StandbyTable;
 import java.io.IOException;
@@ -22,7 +23,18 @@ class CheckpointsTest {
   @Test
   void version1StaysReadable() throws IOException {
     assertThat(Checkpoints.decode(VERSION_1)).isEqualTo(CHECKPOINT);
-    assertThat(Checkpoints.decode(Checkpoints.encode(CHECKPOINT))).isEqualTo(CHECKPOINT);
+  }
+
+  /** A standby of 0.3.0 accepts only version 1. */
+  @Test
+  void version2IsWrittenFromFeatureLevel4() throws IOException {
+    byte[] before = Checkpoints.encode(CHECKPOINT, FeatureLevel.SAFEGUARDS);
+    byte[] after = Checkpoints.encode(CHECKPOINT, FeatureLevel.LARGE_TABLES);
+
+    assertThat(before[0]).isEqualTo((byte) 1);
+    assertThat(after[0]).isEqualTo((byte) 2);
+    assertThat(Checkpoints.decode(before)).isEqualTo(CHECKPOINT);
+    assertThat(Checkpoints.decode(after)).isEqualTo(CHECKPOINT);
   }
 
   /** A standby would drop the tables that a shortened checkpoint lacks. */
@@ -32,6 +44,6 @@ class CheckpointsTest {
       byte[] truncated = Arrays.copyOf(VERSION_1, length);
       assertThatThrownBy(() -> Checkpoints.decode(truncated)).isInstanceOf(IOException.class);
     }
-    assertThatThrownBy(() -> Checkpoints.decode(new byte[]{2})).hasMessageContaining("upgrade the standby");
+    assertThatThrownBy(() -> Checkpoints.decode(new byte[]{3})).hasMessageContaining("upgrade the standby");
   }
 }
