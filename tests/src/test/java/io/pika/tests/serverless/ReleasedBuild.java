@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assumptions.assumeThatCode;
 
 import io.pika.tests.bench.server.Builds;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** A built copy of an earlier release. A system property can name its directory; otherwise it is built from git. */
 public record ReleasedBuild(Path root) {
@@ -31,8 +35,13 @@ public record ReleasedBuild(Path root) {
   }
 
   public Path jar(String module) {
-    Path jar = root.resolve("target/dist/lib/" + module + "-0.1.0-SNAPSHOT.jar");
-    assertThat(jar).as("a jar of the released build").exists();
-    return jar;
+    try (Stream<Path> files = Files.list(root.resolve("target/dist/lib"))) {
+      List<Path> jars = files.filter(file -> file.toFile().getName().matches(module + "-\\d.*\\.jar"))
+          .toList();
+      assertThat(jars).as("the jar of %s in %s", module, root).hasSize(1);
+      return jars.getFirst();
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 }
