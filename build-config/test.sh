@@ -130,9 +130,10 @@ Usage: ./pika soak [SEEDS | scenarios | serverless | neighbours | operations | t
   ./pika soak tiering      5 GB on MinIO through 500 MB of caches; needs 20 GB of disk; takes -Dpika.megabytes=N
   ./pika soak kubernetes   builds the image, and runs the chart on real pods in private namespaces; needs root, cgroup v1 and mmdebstrap;
                            -Dpika.jars=target/dist builds the image from those jars instead of the sources
-  ./pika soak upgrade      rolling upgrades from both earlier releases under load, and a comparison of the public classes;
-                           "upgrade classic", "upgrade serverless" or "upgrade api" runs one of them;
-                           -Dpika.released=DIR and -Dpika.released.serverless=DIR name built copies
+  ./pika soak upgrade      rolling upgrades from the earlier releases under load, and a comparison of the public classes;
+                           "upgrade classic", "upgrade serverless" or "upgrade api" runs one of them,
+                           and "upgrade 0.3.0" the cases of that release; -Dpika.released=DIR (0.1.0),
+                           -Dpika.released.serverless=DIR (0.2.0) and -Dpika.released.safeguards=DIR (0.3.0) name built copies
   ./pika soak full SUITE   integration suites at full size, such as CrashIT,ImportIT; one can take an hour
 
 A seed that fails is named; docs/testing.md says what they check.
@@ -162,6 +163,7 @@ soak() {
         api) shift; upgrades=ReleasedApiIT ;;
         classic) shift; upgrades=UpgradeIT ;;
         serverless) shift; upgrades=ServerlessUpgradeIT ;;
+        0.3.0) shift; upgrades='ReleasedApiIT#*Level3*,ServerlessUpgradeIT#*Level3*' ;;
       esac
       run_tests "${black_box[@]}" "-Dit.test=$upgrades" "$@"; return ;;
   esac

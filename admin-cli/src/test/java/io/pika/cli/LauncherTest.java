@@ -404,6 +404,9 @@ class LauncherTest {
     pika(Map.of(), "soak", "upgrade", "serverless", "-Dpika.released.serverless=old");
     assertThat(project.resolve("maven.log")).content()
         .contains("-Dit.test=ServerlessUpgradeIT -Dpika.released.serverless=old");
+    pika(Map.of(), "soak", "upgrade", "0.3.0");
+    assertThat(project.resolve("maven.log")).content()
+        .contains("-Dit.test=ReleasedApiIT#*Level3*,ServerlessUpgradeIT#*Level3*");
     assertThat(pika(Map.of(), "soak", "full").text()).contains("names of integration suites");
     pika(Map.of(), "soak", "77");
     assertThat(project.resolve("maven.log")).content().contains("-Dpika.seeds=77", "-Dpika.storage.seeds=77");

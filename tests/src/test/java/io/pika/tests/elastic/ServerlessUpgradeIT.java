@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import tools.jackson.databind.JsonNode;
 
-/** Upgrades an encrypted cluster of {@link ReleasedBuild#serverless} under load. Clients must see no error, and lose and repeat nothing. */
+/** Upgrades an encrypted cluster of a {@link ReleasedBuild} under load. Clients must see no error, and lose and repeat nothing. */
 class ServerlessUpgradeIT {
   private enum Build {
     OLD, NEW
@@ -40,24 +40,41 @@ class ServerlessUpgradeIT {
   private final TestCluster processes = cluster.processes();
   private final Random random = new Random(Sizes.seed("ServerlessUpgradeIT"));
   private final Set<List<Build>> mixes = new HashSet<>();
-  private final ReleasedBuild released;
-
-  ServerlessUpgradeIT() throws IOException, InterruptedException {
-    released = ReleasedBuild.serverless();
-  }
+  @SuppressWarnings("NullAway.Init") // onReleasedCluster
+  private ReleasedBuild released;
 
   @Test
   void rollingUpgradeKeepsBothKindsOfTableAndServesMeanwhile() throws Throwable {
-    onReleasedCluster(this::upgradeInOrder);
+    onReleasedCluster(ReleasedBuild.serverless(), this::upgradeInOrder);
   }
 
   @Test
   @Soak
   void oldAndNewProcessesWorkTogetherInEveryMix() throws Throwable {
-    onReleasedCluster(this::upgradeThroughEveryMix);
+    onReleasedCluster(ReleasedBuild.serverless(), this::upgradeThroughEveryMix);
   }
 
-  private void onReleasedCluster(Executable scenario) throws Throwable {
+  @Test
+  @Soak
+  void rollingUpgradeFromLevel3KeepsBothKindsOfTable() throws Throwable {
+    onLevel3Cluster(this::upgradeInOrder);
+  }
+
+  @Test
+  @Soak
+  void processesOfLevel3AndNewOnesWorkTogetherInEveryMix() throws Throwable {
+    onLevel3Cluster(this::upgradeThroughEveryMix);
+  }
+
+  /** The scenarios move a table between dedicated compute nodes, and level 3 defaults to shared ones. */
+  private void onLevel3Cluster(Executable scenario) throws Throwable {
+    cluster.withDedicatedCompute();
+    cluster.nodes(NodeRole.COMPUTE).forEach(node -> node.set("compute-rehearsal", "0s"));
+    onReleasedCluster(ReleasedBuild.safeguards(), scenario);
+  }
+
+  private void onReleasedCluster(ReleasedBuild build, Executable scenario) throws Throwable {
+    released = build;
     processes.manager().set("default-table", "false");
     use(processes.manager(), Build.OLD);
     processes.nodes().forEach(node -> use(node, Build.OLD));

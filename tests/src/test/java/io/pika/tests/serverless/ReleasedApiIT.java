@@ -25,7 +25,16 @@ class ReleasedApiIT {
   @ParameterizedTest
   @ValueSource(strings = {"pika-core", "proxy"})
   void publicClassesStayBinaryCompatible(String module) throws Exception {
-    ReleasedBuild released = ReleasedBuild.serverless();
+    assertCompatible(ReleasedBuild.serverless(), module);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pika-core", "proxy"})
+  void publicClassesOfLevel3StayBinaryCompatible(String module) throws Exception {
+    assertCompatible(ReleasedBuild.safeguards(), module);
+  }
+
+  private static void assertCompatible(ReleasedBuild released, String module) throws IOException {
     ReleasedBuild current = new ReleasedBuild(Path.of("..").toRealPath());
     JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
     options.setAccessModifier(AccessModifier.PROTECTED);

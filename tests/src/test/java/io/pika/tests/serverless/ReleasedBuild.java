@@ -18,9 +18,14 @@ public record ReleasedBuild(Path root) {
     return obtain("pika.released", "8e02b715");
   }
 
-  /** The last release with serverless tables. */
+  /** Release 0.2.0, at feature level 2. */
   public static ReleasedBuild serverless() throws IOException, InterruptedException {
     return obtain("pika.released.serverless", "be67144a");
+  }
+
+  /** Release 0.3.0, at feature level 3. */
+  public static ReleasedBuild safeguards() throws IOException, InterruptedException {
+    return obtain("pika.released.safeguards", "963ec43a");
   }
 
   private static ReleasedBuild obtain(String property, String commit)
