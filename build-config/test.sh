@@ -131,7 +131,7 @@ Usage: ./pika soak [SEEDS | scenarios | serverless | neighbours | operations | t
   ./pika soak kubernetes   builds the image, and runs the chart on real pods in private namespaces; needs root, cgroup v1 and mmdebstrap;
                            -Dpika.jars=target/dist builds the image from those jars instead of the sources
   ./pika soak upgrade      rolling upgrades from the earlier releases under load, and a comparison of the public classes;
-                           "upgrade classic", "upgrade serverless" or "upgrade api" runs one of them,
+                           "upgrade classic", "upgrade serverless", "upgrade formats" or "upgrade api" runs one of them,
                            and "upgrade 0.3.0" the cases of that release; -Dpika.released=DIR (0.1.0),
                            -Dpika.released.serverless=DIR (0.2.0) and -Dpika.released.safeguards=DIR (0.3.0) name built copies
   ./pika soak full SUITE   integration suites at full size, such as CrashIT,ImportIT; one can take an hour
@@ -144,7 +144,7 @@ EOF
 soak() {
   local soaking=yes
   local black_box=(tests -Dpika.test.processes=1 -Dfailsafe.failIfNoSpecifiedTests=false -Dpika.soak=true)
-  local upgrades=ReleasedApiIT,UpgradeIT,ServerlessUpgradeIT
+  local upgrades=ReleasedApiIT,UpgradeIT,ServerlessUpgradeIT,FormatUpgradeIT
   case "${1-}" in
     -h | --help) soak_usage; exit 0 ;;
     '') (soak scenarios) && soak 2000; return ;;
@@ -162,8 +162,9 @@ soak() {
       case "${1-}" in
         api) shift; upgrades=ReleasedApiIT ;;
         classic) shift; upgrades=UpgradeIT ;;
+        formats) shift; upgrades=FormatUpgradeIT ;;
         serverless) shift; upgrades=ServerlessUpgradeIT ;;
-        0.3.0) shift; upgrades='ReleasedApiIT#*Level3*,ServerlessUpgradeIT#*Level3*' ;;
+        0.3.0) shift; upgrades='ReleasedApiIT#*Level3*,ServerlessUpgradeIT#*Level3*,FormatUpgradeIT' ;;
       esac
       run_tests "${black_box[@]}" "-Dit.test=$upgrades" "$@"; return ;;
   esac
