@@ -11,7 +11,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
-/** One client of the load: at most one batch is on its way. */
+/** One client of the load. It writes one batch at a time. */
 final class Connection implements AutoCloseable {
   private final int number;
   private final SocketChannel channel;
@@ -51,7 +51,7 @@ final class Connection implements AutoCloseable {
   }
 
   void send(ByteBuffer requests, int replies, long due) throws IOException {
-    awaited = replies;
+    awaited += replies;
     dueNs = due;
     channel.write(requests);
     if (requests.hasRemaining()) {
@@ -89,6 +89,12 @@ final class Connection implements AutoCloseable {
   }
 
   boolean isAnswered() { return awaited == 0; }
+
+  boolean isSent() { return unsent == null; }
+
+  long bulkBytes() {
+    return skipper.bulkBytes();
+  }
 
   @Override
   public void close() throws IOException {

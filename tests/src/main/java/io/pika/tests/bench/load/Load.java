@@ -52,6 +52,11 @@ public final class Load implements AutoCloseable {
     return connections.size();
   }
 
+  /** The sum of the lengths of the bulk strings in all replies so far. */
+  public long bulkBytes() {
+    return connections.stream().mapToLong(Connection::bulkBytes).sum();
+  }
+
   /** Sends and waits for all replies; every request that was sent is in the outcome. */
   public Outcome run(Requests requests, Pace pace, Extent extent, LongSupplier rss) throws IOException {
     return new Run(requests, pace, extent, rss).go();

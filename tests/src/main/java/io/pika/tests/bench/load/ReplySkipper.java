@@ -24,6 +24,7 @@ public final class ReplySkipper {
   /** Elements that the reply still needs; zero between replies. */
   private long pending;
   private long errors;
+  private long bulkBytes;
   private final StringBuilder error = new StringBuilder();
 
   /** Takes all bytes of the buffer; says how many replies came to their end in it. */
@@ -63,6 +64,11 @@ public final class ReplySkipper {
     return errors;
   }
 
+  /** The sum of the lengths of all bulk strings so far. A nil reply adds nothing. */
+  public long bulkBytes() {
+    return bulkBytes;
+  }
+
   /** Text of the first error reply; empty while there was none. */
   public String firstError() {
     return error.toString();
@@ -96,6 +102,7 @@ public final class ReplySkipper {
     switch (type) {
       case '$', '=', '!' -> {
         if (!negative) {
+          bulkBytes += number;
           skip = number + 2;
           state = State.BULK;
           return 0;

@@ -18,9 +18,13 @@ public final class TemplateRequests implements Requests {
 
   /** Each batch has one request per template. */
   public TemplateRequests(List<Template> batch, Draw draw, int connections) {
+    this(batch, draw, new Values(batch.stream().mapToInt(Template::size).max().orElseThrow()), connections);
+  }
+
+  public TemplateRequests(List<Template> batch, Draw draw, Values values, int connections) {
     this.templates = batch.toArray(Template[]::new);
     this.draw = draw;
-    values = new Values(batch.stream().mapToInt(Template::size).max().orElseThrow());
+    this.values = values;
     buffers = new ByteBuffer[connections];
     for (int i = 0; i < connections; i++) {
       buffers[i] = ByteBuffer.allocateDirect(Math.toIntExact(batch.stream().mapToLong(Template::size).sum()));

@@ -24,6 +24,12 @@ class ReplySkipperTest {
   }
 
   @Test
+  void bulkStringsAreAddedUpAndNilAddsNothing() {
+    skipper.take(bytes(REPLIES));
+    assertThat(skipper.bulkBytes()).isEqualTo(5 + 1 + 3);
+  }
+
+  @Test
   void piecesMayEndAnywhere() {
     for (int size = 1; size < REPLIES.length(); size++) {
       ReplySkipper fresh = new ReplySkipper();
