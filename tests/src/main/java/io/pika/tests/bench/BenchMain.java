@@ -43,6 +43,7 @@ public final class BenchMain implements Runnable {
     bench.addSubcommand(new ReplicateCommand(surroundings));
     bench.addSubcommand(new MoveCommand(surroundings));
     bench.addSubcommand(new ServerlessCommand(surroundings));
+    bench.addSubcommand(new BeyondCommand(surroundings));
     bench.addSubcommand(new TieringCommand(surroundings));
     bench.addSubcommand(new TenantsCommand(surroundings));
     bench.addSubcommand(new ElasticCommand(surroundings));

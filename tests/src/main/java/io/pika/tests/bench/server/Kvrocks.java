@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Apache Kvrocks, as it is found on the {@code PATH}. */
 public final class Kvrocks {
@@ -27,10 +28,17 @@ public final class Kvrocks {
     }
   }
 
-  /** With a worker for each core: with its default of eight it takes up to a third fewer writes on two. @param memory MB */
-  static RedisServer start(Path directory, int memory) {
-    return RedisServer.start(List.of(PROGRAM), directory, "log-dir", "stdout",
+  /**
+   * Starts it with a worker for each core. With its default of eight it takes up to a third fewer writes on two.
+   *
+   * @param memory of the block cache, in MB
+   * @param settings further names and values in turn
+   */
+  public static RedisServer start(Path directory, int memory, String... settings) {
+    Stream<String> usual = Stream.of("log-dir", "stdout",
         "workers", Integer.toString(Runtime.getRuntime().availableProcessors()),
         "rocksdb.block_cache_size", Integer.toString(memory));
+    return RedisServer.start(List.of(PROGRAM), directory,
+        Stream.concat(usual, Stream.of(settings)).toArray(String[]::new));
   }
 }

@@ -11,8 +11,11 @@ import java.util.List;
  * @param cpuSeconds in user and kernel, in steps of a hundredth
  * @param rssBytes memory that is resident now
  * @param writtenBytes sent to the disk, or waiting in the page cache to be
+ * @param rcharBytes returned by {@code read} calls on files and sockets, but not by io_uring, {@code recv} or a mapped file
+ * @param wcharBytes passed to {@code write} calls, in the same way
  */
-public record ProcessFigures(double cpuSeconds, long rssBytes, long writtenBytes) {
+public record ProcessFigures(double cpuSeconds, long rssBytes, long writtenBytes, long rcharBytes,
+    long wcharBytes) {
   private static final double TICKS_PER_SECOND = 100;
   /** Fields of {@code stat} after the name in brackets: utime, stime, cutime, cstime. */
   private static final int FIRST_TIME = 11;
@@ -25,13 +28,18 @@ public record ProcessFigures(double cpuSeconds, long rssBytes, long writtenBytes
     double cpu = 0;
     long rss = 0;
     long written = 0;
+    long rchar = 0;
+    long wchar = 0;
     for (long pid : pids) {
       Path process = Path.of("/proc", Long.toString(pid));
       cpu += cpuSeconds(Files.readString(process.resolve("stat")));
       rss += field(Files.readString(process.resolve("status")), "VmRSS:") * KILOBYTE;
-      written += field(Files.readString(process.resolve("io")), "write_bytes:");
+      String io = Files.readString(process.resolve("io"));
+      written += field(io, "write_bytes:");
+      rchar += field(io, "rchar:");
+      wchar += field(io, "wchar:");
     }
-    return new ProcessFigures(cpu, rss, written);
+    return new ProcessFigures(cpu, rss, written, rchar, wchar);
   }
 
   /** The highest resident memory that any one of the processes has had. */

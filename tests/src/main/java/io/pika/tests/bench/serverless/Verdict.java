@@ -5,11 +5,11 @@ import java.util.Locale;
 /** A result beside its goal. */
 public record Verdict(String measurement, String result, String goal, boolean met) {
   /** A ratio that a release must reach. */
-  static Verdict required(String measurement, double value, double min) {
+  public static Verdict required(String measurement, double value, double min) {
     return atLeast(measurement, value, "required", min);
   }
 
-  static Verdict aim(String measurement, double value, double min) {
+  public static Verdict aim(String measurement, double value, double min) {
     return atLeast(measurement, value, "aim", min);
   }
 
