@@ -14,7 +14,7 @@ run_checkout() {
     soak) shift; find_jdk; soak "$@" ;;
     lint) shift; find_jdk; lint "$@" ;;
     fmt) find_jdk; maven -q spotless:apply ;;
-    bench) shift; find_jdk; build_if_stale; build_bench_if_stale; make_caches_if_missing; run_bench "$@" ;;
+    bench) shift; find_jdk; build_if_stale; build_bench_if_stale; make_caches_if_missing; install_for_bench "$@"; run_bench "$@" ;;
     build) find_jdk; build_if_stale; make_caches_if_missing; say "built: $dist/lib" ;;
     train) shift; find_jdk; [ $# -gt 0 ] || build_if_stale; train "$@" ;;
     package) shift; package "$@" ;;

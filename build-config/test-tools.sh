@@ -3,9 +3,23 @@
 # The short tier needs no more than these. Redis and Valkey both ship bin/redis-server, so each has its own prefix.
 install_for_unit_tests() {
   apt_install redis-server redis-tools:redis-cli etcd-server:etcd
-  command -v minio >/dev/null || conda_install minio-server "$user_cache/tools" minio "the S3 tests"
+  install_minio "the S3 tests"
   conda_install redis-server=8.8 "$root/target/tools/redis" redis-server "the tests that compare with Redis 8"
   conda_install valkey-server=9.1 "$root/target/tools/valkey" valkey-server "the tests that compare with Valkey"
+}
+
+install_minio() {
+  command -v minio >/dev/null || conda_install minio-server "$user_cache/tools" minio "$1"
+}
+
+# Takes the arguments of ./pika bench. Kvrocks is a download of 250 MB, so only a run that measures it installs it.
+install_for_bench() {
+  local kvrocks=$user_cache/tools-kvrocks
+  export PATH=$PATH:$kvrocks/bin
+  [[ ${1-} == beyond && ! " $* " =~ \ (-h|--help|-V|--version)\  ]] || return 0
+  install_minio "the cluster's cases"
+  [[ $* != *--sides* || $* == *kvrocks* ]] || return 0
+  command -v kvrocks >/dev/null || conda_install kvrocks=2.14 "$kvrocks" kvrocks "the comparisons with Kvrocks"
 }
 
 install_for_lint() {
