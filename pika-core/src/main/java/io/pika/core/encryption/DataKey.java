@@ -1,12 +1,18 @@
 package io.pika.core.encryption;
 
+import com.google.common.base.Suppliers;
 import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.util.function.Supplier;
+import javax.crypto.Mac;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
  * A tenant's key for Tink's streaming AEAD, with the parameters of AES256_GCM_HKDF_4KB. Each message has its own derived key, so GCM's
@@ -19,12 +25,17 @@ public final class DataKey {
   private static final int VERSION = 1;
   private static final int HEADER_BYTES = 1 + KeyId.BYTES;
   private static final int SEGMENT_BYTES = 4096;
+  private static final String HMAC = "HmacSHA256";
 
   private final KeyId id;
   private final AesGcmHkdfStreaming aead;
+  /** Never updated, only cloned. */
+  private final Supplier<Mac> objectKeys;
 
   public DataKey(KeyId id, byte[] secret) {
     this.id = id;
+    byte[] ownSecret = secret.clone();
+    objectKeys = Suppliers.memoize(() -> extract(ownSecret));
     try {
       // Not through Tink's registry, whose classes every pool process would have to load.
       aead = new AesGcmHkdfStreaming(secret, "HmacSha256", SECRET_BYTES, SEGMENT_BYTES, 0);
@@ -35,6 +46,29 @@ public final class DataKey {
 
   public KeyId id() {
     return id;
+  }
+
+  /** The AES-256 key of one object: HKDF-SHA256 (RFC 5869) with the salt "pika object key" and the object's name as its info. */
+  public SecretKey forObject(String object) {
+    try {
+      Mac expand = (Mac) objectKeys.get().clone();
+      expand.update(object.getBytes(StandardCharsets.UTF_8));
+      expand.update((byte) 1);
+      return new SecretKeySpec(expand.doFinal(), "AES");
+    } catch (CloneNotSupportedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static Mac extract(byte[] secret) {
+    try {
+      Mac mac = Mac.getInstance(HMAC);
+      mac.init(new SecretKeySpec("pika object key".getBytes(StandardCharsets.US_ASCII), HMAC));
+      mac.init(new SecretKeySpec(mac.doFinal(secret), HMAC));
+      return mac;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   public long encryptedSize(long plainBytes) {

@@ -8,17 +8,17 @@ import java.util.UUID;
 
 /** Names a data key in every cluster: a random keyring id, and a random number within the keyring. */
 public record KeyId(UUID keyring, int key) {
-  static final int BYTES = 20;
+  public static final int BYTES = 20;
 
   public static KeyId of(Keyring keyring, WrappedKey key) {
     return new KeyId(UUID.fromString(keyring.getId()), key.getId());
   }
 
-  static KeyId read(ByteBuffer in) {
+  public static KeyId read(ByteBuffer in) {
     return new KeyId(new UUID(in.getLong(), in.getLong()), in.getInt());
   }
 
-  byte[] toBytes() {
+  public byte[] toBytes() {
     return ByteBuffer.allocate(BYTES).putLong(keyring.getMostSignificantBits())
         .putLong(keyring.getLeastSignificantBits()).putInt(key).array();
   }

@@ -3,6 +3,8 @@ package io.pika.node;
 import io.netty.channel.EventLoopGroup;
 import io.pika.core.disk.DiskReserve;
 import io.pika.core.grpc.RpcTransport;
+import io.pika.node.storage.LocalStorage;
+import io.pika.node.storage.server.StorageServer;
 import io.pika.node.wal.LocalMembers;
 import io.pika.node.wal.server.WalServer;
 import io.pika.proxy.peer.PeerTransport;
@@ -17,6 +19,7 @@ public final class Colocation {
   private final @Nullable EventLoopGroup peerLoops;
   private final @Nullable DiskReserve reserve;
   private volatile LocalMembers wal = LocalMembers.NONE;
+  private volatile @Nullable LocalStorage storage;
   private volatile boolean computeRuns;
 
   private Colocation(RpcTransport rpc, @Nullable EventLoopGroup peerLoops, @Nullable DiskReserve reserve) {
@@ -53,6 +56,18 @@ public final class Colocation {
     }
     wal = server.onlyMembers();
     return wal;
+  }
+
+  /** Offers a storage server to the compute node, if that is in this process. */
+  void publish(StorageServer server) {
+    if (rpc.isInProcess()) {
+      storage = server.direct();
+    }
+  }
+
+  @Nullable
+  LocalStorage storage() {
+    return storage;
   }
 
   void setComputeRuns(boolean runs) { computeRuns = runs; }

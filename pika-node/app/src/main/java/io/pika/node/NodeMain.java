@@ -435,8 +435,8 @@ public final class NodeMain implements AutoCloseable {
   private Store openRemote(Path directory, Settings settings, NodeMemory memory, Clock clock)
       throws StartException {
     try {
-      Store store = Store.openRemote(directory,
-          StoreOptions.forCompute(memory, settings.get(NodeSettings.COMPUTE_CACHE)), clock);
+      long cacheBytes = settings.get(NodeSettings.COMPUTE_CACHE);
+      Store store = Store.openRemote(directory, colocation.rpc().isInProcess() ? StoreOptions.forStandalone(memory, cacheBytes) : StoreOptions.forCompute(memory, cacheBytes), clock);
       // The WAL service makes its writes durable, and the store is never opened again.
       opened.push(store::abandon);
       return store;

@@ -51,6 +51,7 @@ import io.pika.node.settings.NodeSettings;
 import io.pika.node.settings.RoleList;
 import io.pika.node.storage.cache.DiskCache;
 import io.pika.node.storage.client.ReadClient;
+import io.pika.node.storage.file.OpenFiles;
 import io.pika.node.storage.keys.StorageKeys;
 import io.pika.node.storage.server.HistoryService;
 import io.pika.node.storage.server.StorageServer;
@@ -307,7 +308,7 @@ final class Roles implements AutoCloseable {
     path.commits().refuseWritesWhile(colocation.wal()::isDiskFull);
     // Shorter than the gateway's timeout, so that the client gets the error that names the cause.
     ReadClient storage = new ReadClient(node.topology(), channels,
-        settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(3).dividedBy(5), TimeoutClock.system());
+        settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(3).dividedBy(5), TimeoutClock.system(), colocation::storage);
     ManagerKeys keys = new ManagerKeys(node.topology(), node.control().keys());
     keys.forgetLeavingTenants();
     EncryptingWal.warmUp(keys);
@@ -369,15 +370,15 @@ final class Roles implements AutoCloseable {
       GuardedObjectStore store = guard(node, objects, new UploadWitness(node.topology(), wal::group));
       store.health().onFirstCheck(node.control()::heartbeatNow);
       storeBlocker = () -> store.health().readinessBlocker(node.topology());
-      add(StorageServer
-          .start(new StorageServer.Options(self.nodeId(), self.clusterId(), directory.resolve("storage"),
+      StorageServer server = StorageServer.start(new StorageServer.Options(self.nodeId(), self.clusterId(), directory.resolve("storage"),
               node.topology(), wal.readingFrom(members)::group, store,
               uploadIntervals(),
               settings.get(NodeSettings.STORAGE_CACHE), storageKeys(node, store),
               new HistoryLimit(settings.get(NodeSettings.HISTORY_RATIO),
                   settings.get(NodeSettings.HISTORY_ALLOWANCE)),
-              cachePlacement()),
-              node.server().meters(), node.admission()));
+              cachePlacement(), storeDirectory()), node.server().meters(), node.admission());
+      add(server);
+      colocation.publish(server);
     }
     InetSocketAddress address = new InetSocketAddress(host, profile.servicePort());
     try {
@@ -393,6 +394,17 @@ final class Roles implements AutoCloseable {
     return colocation.rpc().isInProcess() && !settings.get(NodeSettings.OBJECT_STORE).startsWith("s3://")
         ? DiskCache.Placement.BESIDE_STORE
         : DiskCache.Placement.APART;
+  }
+
+  /** Null unless the store is a directory that is read in place. */
+  private @Nullable Path storeDirectory() {
+    Path directory = ObjectStores.directoryOf(settings.get(NodeSettings.OBJECT_STORE));
+    boolean cached = directory == null || switch (settings.get(NodeSettings.CACHE_DIRECTORY_STORE)) {
+      case AUTO -> OpenFiles.isOnNetwork(directory);
+      case ALWAYS -> true;
+      case NEVER -> false;
+    };
+    return cached ? null : directory;
   }
 
   /** An operator who has set only upload-interval has chosen it for all writes. */

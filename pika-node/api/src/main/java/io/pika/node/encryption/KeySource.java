@@ -28,6 +28,11 @@ public interface KeySource extends DecryptionKeys {
   /** The current key of the table's tenant, whose wrapped copy is in the object store. Empty if encryption is off. */
   Optional<DataKey> forWriting(int table) throws StorageException;
 
+  /** Like {@link #forReading}, but empty if it would have to wait. */
+  default Optional<DataKey> ifKnown(KeyId id) {
+    return Optional.empty();
+  }
+
   /** Makes the manager keep and rewrap a keyring for as long as the table's tenant exists. Idempotent. */
   void adopt(int table, String keyring) throws StorageException;
 }

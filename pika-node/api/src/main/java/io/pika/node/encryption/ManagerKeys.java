@@ -1,6 +1,7 @@
 package io.pika.node.encryption;
 
 import io.pika.core.encryption.DataKey;
+import io.pika.core.encryption.KeyId;
 import io.pika.core.grpc.ComputeCaller;
 import io.pika.core.model.Table;
 import io.pika.core.rpc.EncryptionProto.Keyring;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -86,8 +88,17 @@ public final class ManagerKeys {
 
   /** Empty if the manager does not have the keyring. */
   public UnwrappedKeyring cached(String id) throws StorageException {
-    return UnwrappedKeyring
-        .await(cache.get(id, () -> fetch(() -> manager.open(Keyring.newBuilder().setId(id).build()))));
+    return UnwrappedKeyring.await(byId(id));
+  }
+
+  /** Does not block. Empty until the manager has provided the key. */
+  public Optional<DataKey> ifKnown(KeyId id) {
+    CompletableFuture<UnwrappedKeyring> keyring = byId(id.keyring().toString());
+    return keyring.state() == Future.State.SUCCESS ? keyring.resultNow().find(id) : Optional.empty();
+  }
+
+  private CompletableFuture<UnwrappedKeyring> byId(String id) {
+    return cache.get(id, () -> fetch(() -> manager.open(Keyring.newBuilder().setId(id).build())));
   }
 
   public UnwrappedKeyring open(Keyring stored) throws StorageException {

@@ -50,6 +50,11 @@ public interface TableReads extends AutoCloseable {
 
   /** A key and the first bytes of a value of {@code valueLength} bytes. */
   record Row(byte[] key, byte[] value, int valueLength) {
+    /** Stands for a key whose read would have had to wait. */
+    public static final Row NOT_READY = new Row(new byte[0], new byte[0], -2);
+
+    public boolean isReady() { return valueLength >= 0; }
+
     public boolean isTruncated() { return value.length < valueLength; }
   }
 
@@ -62,7 +67,25 @@ public interface TableReads extends AutoCloseable {
   /** The rows of the first keys, at least one, with null for each absent key. */
   List<@Nullable Row> get(At at, List<byte[]> keys, Limits limits) throws StorageException;
 
+  /** Like {@link #get}, but a key that would delay the others may be {@link Row#NOT_READY}. */
+  default List<@Nullable Row> getReady(At at, List<byte[]> keys, Limits limits) throws StorageException {
+    return get(at, keys, limits);
+  }
+
   Page scan(At at, Range range, Limits limits) throws StorageException;
+
+  /** Whether the storage server is in this process, so that {@link #getNow} and {@link #scanNow} can succeed. */
+  default boolean isLocal() { return false; }
+
+  /** Never blocks. A row that may lack its key, null for an absent key, or {@link Row#NOT_READY}. */
+  default @Nullable Row getNow(At at, byte[] key, int maxValueBytes) {
+    return Row.NOT_READY;
+  }
+
+  /** Never blocks. Null if the first row is not ready. */
+  default @Nullable Page scanNow(At at, Range range, Limits limits) {
+    return null;
+  }
 
   /** Leaves up to {@link #MAX_HOT_SET_BYTES} for the next activation. Best effort, with a short deadline. */
   void saveHotSet(byte[] hotSet);

@@ -73,7 +73,7 @@ public final class BackupService implements AutoCloseable {
     admission = options.admission();
     objects = options.objects();
     blocks = new BlockStore(options.objects(), new DiskCache(options.directory(), 0))
-        .withKeys(options.keys());
+        .withKeys(options.keys()).atLevel(() -> options.topology().config().featureLevel());
     keyObjects = new KeyObjects(options.objects());
     catalog = new Catalog(blocks, options.clusterId());
     images = new BackupImages(blocks, catalog);

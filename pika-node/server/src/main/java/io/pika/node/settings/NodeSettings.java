@@ -231,6 +231,10 @@ public final class NodeSettings {
   public static final Setting<Long> STORAGE_CACHE = Setting.bytes("storage-cache", "2gb",
       "Role storage: local disk space for cached blocks, the index of recent writes, and temporary files.")
       .between("1mb", "1024gb").since("0.2");
+  public static final Setting<DirectoryCaching> CACHE_DIRECTORY_STORE = Setting.choice("cache-directory-store", DirectoryCaching.AUTO,
+      "Role storage: whether the objects of a directory store are copied to the disk cache, or read in place. auto copies them only from a"
+          + " network file system.")
+      .since("0.4");
   public static final Setting<Long> COMPUTE_CACHE = Setting.bytes("compute-cache", "1gb",
       "Role compute: memory for the read caches, at most what the memory setting leaves for them.")
       .between("64kb", "1024gb").since("0.2");
@@ -309,7 +313,7 @@ public final class NodeSettings {
       BACKGROUND_LATENCY, BACKGROUND_MIN_CPU, OBJECT_STORE,
       S3_ENDPOINT, S3_REGION, S3_CA_FILE, UPLOAD_INTERVAL, SMALL_UPLOAD_INTERVAL, HISTORY_RATIO,
       HISTORY_ALLOWANCE,
-      STORAGE_CACHE, COMPUTE_CACHE, WAL_TABLE_LIMIT, WAKE_TIMEOUT,
+      STORAGE_CACHE, CACHE_DIRECTORY_STORE, COMPUTE_CACHE, WAL_TABLE_LIMIT, WAKE_TIMEOUT,
       METERING, THROTTLE_MAX_DELAY, UNIT_MILLICORES, UNIT_CACHE, HOST_UNITS, COMPUTE_REHEARSAL,
       SHUTDOWN_TIMEOUT, MEMORY,
       NOTIFY_KEYSPACE_EVENTS,

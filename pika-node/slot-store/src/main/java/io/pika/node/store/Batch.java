@@ -16,6 +16,7 @@ import io.pika.node.store.format.CollectionIds;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memtable.Memtable;
+import io.pika.node.store.slot.Fetcher;
 import io.pika.node.store.slot.HeavyKeys;
 import io.pika.node.store.slot.NonBlockingReader;
 import io.pika.node.store.slot.SlotLookup;
@@ -110,9 +111,8 @@ public final class Batch {
   }
 
   KeyReader reader(SlotState slot) {
-    return remote == null
-        ? store.engine()
-        : new NonBlockingReader(remote, slot, attempt == null ? null : attempt.fetcher());
+    Fetcher fetcher = attempt == null ? null : attempt.fetcher();
+    return remote == null ? store.engine() : new NonBlockingReader(remote, slot, fetcher, meter);
   }
 
   WorkMeter meter() {
@@ -151,6 +151,7 @@ public final class Batch {
   /** So many keys are about to be asked for, in a batch that has not begun or has been {@linkplain #forget forgotten}. Its time is now. */
   void renew(int keys) {
     nowMs = clock.millis();
+    meter.renewReads();
     views.expect(keys);
     undos.ensureCapacity(keys);
   }

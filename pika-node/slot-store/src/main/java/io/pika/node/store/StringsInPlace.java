@@ -11,6 +11,7 @@ import io.pika.node.store.memory.KeyHash;
 import io.pika.node.store.memtable.Memtable;
 import io.pika.node.store.memtable.MemtableEntries;
 import io.pika.node.store.slot.LookAhead;
+import io.pika.node.store.slot.NonBlockingReader;
 import io.pika.node.store.slot.SlotState;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -208,7 +209,9 @@ public final class StringsInPlace {
   private byte @Nullable [] readPageCache(HashedKey key, int most) {
     SlotState slot = views[current].state();
     try {
-      byte[] stored = batch.reader(slot).get(Layout.key(slot.prefix(), key.bytes()));
+      NonBlockingReader reader = (NonBlockingReader) batch.reader(slot);
+      byte[] prefixed = Layout.key(slot.prefix(), key.bytes());
+      byte[] stored = most > 0 ? reader.get(prefixed) : reader.getHead(prefixed);
       // A key that is only overwritten is in the memtable from now on.
       if (most > 0) {
         slot.reads().put(key.bytes(), stored, Integer.MAX_VALUE);

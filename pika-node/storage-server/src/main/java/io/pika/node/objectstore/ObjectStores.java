@@ -2,6 +2,7 @@ package io.pika.node.objectstore;
 
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Opens the object store that the settings name. */
 public final class ObjectStores {
@@ -23,7 +24,7 @@ public final class ObjectStores {
 
   /** Like {@link #open(String, String, String)}, and trusts only the certificates in a PEM file, unless its path is empty. */
   public static ObjectStore open(String location, String s3Endpoint, String s3Region, Path s3CaFile) {
-    if (location.isBlank() || URL.matcher(location).lookingAt()) {
+    if (directoryOf(location) == null) {
       return new S3ObjectStore(S3Location.parse(location, s3Endpoint, s3Region), S3Clients.credentials(),
           S3Clients.trust(s3CaFile));
     }
@@ -32,5 +33,10 @@ public final class ObjectStores {
           "s3-endpoint is set, but object-store is a directory; use s3://bucket/prefix");
     }
     return new DirectoryObjectStore(Path.of(location));
+  }
+
+  /** Null if the location is a bucket. */
+  public static @Nullable Path directoryOf(String location) {
+    return location.isBlank() || URL.matcher(location).lookingAt() ? null : Path.of(location).toAbsolutePath().normalize();
   }
 }

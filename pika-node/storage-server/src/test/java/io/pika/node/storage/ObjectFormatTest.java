@@ -58,13 +58,13 @@ class ObjectFormatTest {
 
   @Test
   void newerVersionIsRefused() {
-    ByteBuffer manifest = ByteBuffer.wrap(store.objects.lastEntry().getValue()).putInt(4, 4);
+    ByteBuffer manifest = ByteBuffer.wrap(store.objects.lastEntry().getValue()).putInt(4, 5);
     CRC32C crc = new CRC32C();
     crc.update(manifest.array(), 0, manifest.limit() - 4);
     manifest.putInt(manifest.limit() - 4, (int) crc.getValue());
     ManualServer server = new ManualServer(directory, store, model, 2);
     assertThatThrownBy(server::assertLoadsTheModel).hasMessageContainingAll(store.objects.lastKey(),
-        "format version 4", "upgrade");
-    assertThatThrownBy(server::settle).hasMessageContaining("format version 4");
+        "format version 5", "upgrade");
+    assertThatThrownBy(server::settle).hasMessageContaining("format version 5");
   }
 }

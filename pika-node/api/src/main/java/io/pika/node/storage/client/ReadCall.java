@@ -98,7 +98,11 @@ final class ReadCall extends ClientCall.Listener<ReadReply> {
         int length = readInt();
         int valueBytes = Math.clamp(length, 0, header.getMaxValueBytes());
         reserve.accept(valueBytes);
-        rows.add(length < 0 ? null : new Row(read(readInt()), read(valueBytes), length));
+        if (length < 0) {
+          rows.add(length == Row.NOT_READY.valueLength() ? Row.NOT_READY : null);
+        } else {
+          rows.add(new Row(read(readInt()), read(valueBytes), length));
+        }
       }
       received = ByteBuffer.allocate(0);
       succeeded = true;

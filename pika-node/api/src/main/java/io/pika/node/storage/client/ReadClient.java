@@ -6,6 +6,7 @@ import io.pika.core.rpc.ReadsProto.ReadOperation;
 import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
 import io.pika.node.service.ServiceChannels;
+import io.pika.node.storage.LocalStorage;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads;
 import io.pika.node.storage.format.ChangeRows;
@@ -14,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +34,7 @@ public final class ReadClient implements TableReads.Source {
   private final Duration timeout;
   private final TimeoutClock clock;
   private final OpenReads open;
+  private final Supplier<@Nullable LocalStorage> local;
   private final IdleCalls idle = new IdleCalls();
   private final ReplyMemory memory = new ReplyMemory(Runtime.getRuntime().maxMemory() / 8);
 
@@ -44,6 +48,12 @@ public final class ReadClient implements TableReads.Source {
   }
 
   public ReadClient(Topology topology, ServiceChannels channels, Duration timeout, TimeoutClock clock) {
+    this(topology, channels, timeout, clock, () -> null);
+  }
+
+  /** Also calls the storage server of this process, while there is one, for the reads that need not wait. */
+  public ReadClient(Topology topology, ServiceChannels channels, Duration timeout, TimeoutClock clock, Supplier<@Nullable LocalStorage> local) {
+    this.local = local;
     this.clock = clock;
     this.open = new OpenReads(topology);
     this.topology = topology;
@@ -53,7 +63,7 @@ public final class ReadClient implements TableReads.Source {
 
   @Override
   public TableReads open(int table, LongSupplier pin) {
-    RemoteTable reads = new RemoteTable(table, router(table), pin, open);
+    RemoteTable reads = new RemoteTable(table, router(table), pin, open, local);
     open.add(reads);
     return reads;
   }

@@ -118,9 +118,13 @@ final class ReadRouter implements AutoCloseable {
 
   /** A server that has not heard of a recovery may have indexed records that the WAL has lost, and must not answer. */
   private ReadHeader withWalRecovery(ReadHeader header) {
-    Table known = topology.table(table);
-    int recovery = known == null ? 0 : WalGroup.Recovery.of(topology.config(), known).number();
+    int recovery = walRecovery();
     return recovery == 0 ? header : header.toBuilder().setWalRecovery(recovery).build();
+  }
+
+  int walRecovery() {
+    Table known = topology.table(table);
+    return known == null ? 0 : WalGroup.Recovery.of(topology.config(), known).number();
   }
 
   /** A read that has waited for memory gets a new deadline. It repeats only for a larger value than before. */

@@ -10,14 +10,17 @@ import io.pika.core.rpc.ReadsProto.ReadOperation;
 import io.pika.core.rpc.ReadsProto.SavedHotSet;
 import io.pika.core.rpc.StorageProto.SlotCheckpoint;
 import io.pika.node.log.position.SlotSummary;
+import io.pika.node.storage.LocalStorage;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads;
+import io.pika.node.storage.TableReads.At;
 import io.pika.node.storage.format.Checkpoints;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +35,12 @@ final class RemoteTable implements TableReads {
   private final LongSupplier pin;
   private final FollowerWarmer warmer;
   private final OpenReads open;
+  private final Supplier<@Nullable LocalStorage> local;
   private volatile @Nullable Thread warming;
   private long seenPin = -1;
 
-  RemoteTable(int table, ReadRouter router, LongSupplier pin, OpenReads open) {
+  RemoteTable(int table, ReadRouter router, LongSupplier pin, OpenReads open, Supplier<@Nullable LocalStorage> local) {
+    this.local = local;
     this.open = open;
     this.table = table;
     this.router = router;
@@ -97,15 +102,24 @@ final class RemoteTable implements TableReads {
 
   @Override
   public List<@Nullable Row> get(At at, List<byte[]> keys, Limits limits) throws StorageException {
+    return get(at, keys, header(ReadOperation.READ_GET, at, limits).build());
+  }
+
+  @Override
+  public List<@Nullable Row> getReady(At at, List<byte[]> keys, Limits limits) throws StorageException {
+    return get(at, keys, header(ReadOperation.READ_GET, at, limits).setOnlyReady(true).build());
+  }
+
+  private List<@Nullable Row> get(At at, List<byte[]> keys, ReadHeader header) throws StorageException {
     int count = 0;
     for (long bytes = 0; count < Math.min(keys.size(), MAX_BATCH_KEYS) && bytes < ENOUGH_KEY_BYTES; count++) {
       bytes += keys.get(count).length;
     }
-    ReadCall.Result result = read(ReadOperation.READ_GET, at, keys.subList(0, count), limits);
+    ReadCall.Result result = router.read(header, keys.subList(0, count));
     List<@Nullable Row> rows = result.rows();
     for (int i = 0; i < rows.size(); i++) {
       Row row = rows.get(i);
-      if (row != null) {
+      if (row != null && row.isReady()) {
         rows.set(i, new Row(keys.get(i), row.value(), row.valueLength()));
         if (result.end().getCached()) {
           warmer.offer(at, keys.get(i));
@@ -130,11 +144,29 @@ final class RemoteTable implements TableReads {
     return new Page(rows, result.end().getComplete());
   }
 
-  private ReadCall.Result read(ReadOperation operation, At at, List<byte[]> keys, Limits limits)
-      throws StorageException {
-    return router.read(ReadHeader.newBuilder().setOperation(operation).setTable(table).setSlot(at.slot())
+  @Override
+  public boolean isLocal() { return local.get() != null; }
+
+  @Override
+  public @Nullable Row getNow(At at, byte[] key, int maxValueBytes) {
+    LocalStorage storage = local.get();
+    return storage == null ? Row.NOT_READY : storage.get(table, router.walRecovery(), at, key, maxValueBytes);
+  }
+
+  @Override
+  public @Nullable Page scanNow(At at, Range range, Limits limits) {
+    LocalStorage storage = local.get();
+    return storage == null ? null : storage.scan(table, router.walRecovery(), at, range, limits);
+  }
+
+  private ReadCall.Result read(ReadOperation operation, At at, List<byte[]> keys, Limits limits) throws StorageException {
+    return router.read(header(operation, at, limits).build(), keys);
+  }
+
+  private ReadHeader.Builder header(ReadOperation operation, At at, Limits limits) {
+    return ReadHeader.newBuilder().setOperation(operation).setTable(table).setSlot(at.slot())
         .setWalOffset(at.walOffset()).setMaxEntries(limits.maxEntries()).setEnoughBytes(limits.enoughBytes())
-        .setMaxValueBytes(limits.maxValueBytes()).build(), keys);
+        .setMaxValueBytes(limits.maxValueBytes());
   }
 
   @Override

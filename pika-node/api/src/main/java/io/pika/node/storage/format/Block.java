@@ -31,6 +31,10 @@ public enum Block {
   INDEX("PKIX"),
   /** Entries and tombstones of one slot, in key order. */
   CHUNK("PKCH"),
+  /** The keys of a part of a chunk, with its short values and the first bytes of the long ones. From version 4. */
+  KEYS("PKKY"),
+  /** The rest of some long values. From version 4. */
+  VALUES("PKVL"),
   /** A {@code PackList} message. */
   PACK_LIST("PKPL"),
   /** Protects objects that another table uses from garbage collection. */
@@ -46,6 +50,8 @@ public enum Block {
   private static final int VERSION = 2;
   /** An encrypted block of an earlier version. */
   public static final int ENCRYPTED_VERSION = 3;
+  /** The blocks of packs and deltas from feature level 4, which the storage server's {@code BlockCodec} defines. */
+  public static final int SEGMENTED_VERSION = 4;
   public static final int HEADER_BYTES = 8;
   public static final int TRAILER_BYTES = 4;
   private static final int BUFFER_BYTES = 32 << 10;
@@ -56,6 +62,16 @@ public enum Block {
 
   Block(String magic) {
     this.magic = StandardCharsets.US_ASCII.encode(magic).getInt();
+  }
+
+  public int magic() {
+    return magic;
+  }
+
+  /** Whether these bytes start like a block of this type in {@link #SEGMENTED_VERSION}. */
+  public boolean isSegmented(ByteBuffer stored) {
+    return stored.limit() >= HEADER_BYTES + TRAILER_BYTES && stored.getInt(0) == magic
+        && stored.getInt(Integer.BYTES) == SEGMENTED_VERSION;
   }
 
   /** Appends a block to the content of an object. */
@@ -156,7 +172,7 @@ public enum Block {
       throw StorageException.broken(
           "object " + object + " has format version " + version
               + ", but this server reads only up to version "
-              + ENCRYPTED_VERSION + "; upgrade the storage server");
+              + SEGMENTED_VERSION + "; upgrade the storage server");
     }
     ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     try (Inflater inflater = new Inflater(true)) {

@@ -73,7 +73,10 @@ final class DryRuns {
       tryOut(keys, () -> ReplyLog.prefetch(task, batch));
       for (Transaction.Step step : steps(task, batch)) {
         Command command = Objects.requireNonNull(step.request().command());
-        lookUpArguments(command, step.request(), keys);
+        // The options of a SET decide what it reads, and it must find the key as it is.
+        if (command.onlyKey() <= 0 || !KeyLookup.OVERWRITING.contains(command)) {
+          lookUpArguments(command, step.request(), keys);
+        }
         // EVAL would load its script ahead of its turn.
         if (depth == Depth.HANDLERS && command.spec().group() != Group.SCRIPTS && command != Command.PKRUNAS
             && !step.request().mayTakeLong()) {
@@ -89,10 +92,13 @@ final class DryRuns {
     for (int position : KeyFinder.keyPositions(request)) {
       byte[] key = request.arg(position);
       tryOut(keys, () -> {
-        Entry entry = keys.find(key);
-        if (command == Command.DEL || command == Command.UNLINK) {
+        if (KeyLookup.OVERWRITING.contains(command)) {
+          // It needs only the head of the old entry, as a delete does.
           keys.delete(key);
-        } else if (entry != null && entry.isCollection()) {
+          return;
+        }
+        Entry entry = keys.find(key);
+        if (entry != null && entry.isCollection()) {
           Elements elements = keys.elements(entry.head().id());
           for (byte[] name : ElementLookup.names(command, request, Integer.MAX_VALUE)) {
             tryOut(keys, () -> elements.get(name));

@@ -19,7 +19,7 @@ final class KeyLookup {
   /** It need not look at any. */
   private static final int MOST_OF_A_SCRIPT = 16;
   /** What value there was does not matter to them, but for some of their options. */
-  private static final Set<Command> OVERWRITING = EnumSet.of(Command.SET, Command.SETEX, Command.PSETEX,
+  static final Set<Command> OVERWRITING = EnumSet.of(Command.SET, Command.SETEX, Command.PSETEX,
       Command.MSET, Command.DEL, Command.UNLINK);
 
   private KeyLookup() {}

@@ -90,6 +90,17 @@ public record StoreOptions(LogOptions log, long tierBytes, long readBytes, long 
         DEFAULT.stallDeadline, Math.min(cacheBytes / 2, MAX_COMPUTE_LOG_BYTES));
   }
 
+  /**
+   * The options of a standalone server's compute node. The other roles need most of the heap and of the memory beside it, so the row cache
+   * borrows the larger part of {@code cacheBytes}, while the process leaves it idle.
+   */
+  public static StoreOptions forStandalone(NodeMemory memory, long cacheBytes) {
+    long ownBytes = Math.min(cacheBytes, memory.heapBytes() / 8 * 3);
+    StoreOptions own = forCompute(memory, ownBytes);
+    return new StoreOptions(own.log, own.tierBytes, own.readBytes, Math.min(own.lentBytes + cacheBytes - ownBytes, memory.lentBytes()),
+        own.blockCacheBytes, own.memtableBytes, own.openFiles, own.flushInterval, own.stallDeadline, own.logRetainBytes);
+  }
+
   public StoreOptions withLog(LogOptions newLog) {
     return new StoreOptions(newLog, tierBytes, readBytes, lentBytes, blockCacheBytes, memtableBytes,
         openFiles,

@@ -20,11 +20,25 @@ public interface RemoteReader extends EngineReader {
   byte @Nullable [] getCached(byte[] key);
 
   /**
+   * The same, but within a budget it also reads what is at hand without waiting.
+   *
+   * @param maxBytes a value may be cut to an entry's head if no more is wanted
+   */
+  default byte @Nullable [] getCached(byte[] key, int maxBytes, ReadBudget budget) {
+    return getCached(key);
+  }
+
+  /**
    * Like {@link #iterate(byte[], byte[], byte[])} within one slot, but never waits for the network. Any method of the iterator except
    * {@code close} may throw {@link io.pika.node.store.api.CacheMissException}; the iterator is then closed. It need not be a snapshot: keys
    * of a batch that commits meanwhile may appear in their old or new state.
    */
   EngineIterator iterateCached(byte[] prefix, byte[] from, byte[] to);
+
+  /** The same, but within a budget it also reads what is at hand without waiting. */
+  default EngineIterator iterateCached(byte[] prefix, byte[] from, byte[] to, ReadBudget budget) {
+    return iterateCached(prefix, from, to);
+  }
 
   /**
    * Reads whole values of keys in one slot, in as few round trips as possible. Blocks.
@@ -35,4 +49,9 @@ public interface RemoteReader extends EngineReader {
    * @throws LongValueException if the first value is longer
    */
   List<byte @Nullable []> fetch(List<byte[]> keys, int enoughBytes, int maxValueBytes);
+
+  /** Like {@link #fetch}, but each value may be cut to an entry's head. */
+  default List<byte @Nullable []> fetchHeads(List<byte[]> keys, int enoughBytes) {
+    return fetch(keys, enoughBytes, Integer.MAX_VALUE);
+  }
 }

@@ -1,9 +1,12 @@
 package io.pika.node.store.remote;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads;
 import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.StoreException;
+import io.pika.node.store.engine.ReadBudget;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,44 @@ final class MeteredReads {
     TableReads.Page page = call(() -> reads.scan(at, range, limits));
     page.rows().forEach(this::count);
     return page;
+  }
+
+  /** See {@link TableReads#getReady}. */
+  List<TableReads.@Nullable Row> getReady(TableReads.At at, List<byte[]> keys, int enoughBytes, int maxValueBytes) {
+    List<TableReads.@Nullable Row> rows = call(() -> reads.getReady(at, keys, new TableReads.Limits(keys.size(), enoughBytes, maxValueBytes)));
+    rows.forEach(this::count);
+    return rows;
+  }
+
+  boolean isLocal() { return reads.isLocal(); }
+
+  /** Never blocks. Throws a {@link CacheMissException} if the row is not ready. */
+  TableReads.@Nullable Row getNow(TableReads.At at, byte[] key, int maxValueBytes, ReadBudget budget) {
+    long started = System.nanoTime();
+    TableReads.Row row = reads.getNow(at, key, maxValueBytes);
+    endDirectRead(started, row == null || row.isReady(), budget);
+    count(row);
+    return row;
+  }
+
+  /** Never blocks. Throws a {@link CacheMissException} if the first row is not ready. */
+  TableReads.Page scanNow(TableReads.At at, TableReads.Range range, TableReads.Limits limits, ReadBudget budget) {
+    long started = System.nanoTime();
+    TableReads.Page page = reads.scanNow(at, range, limits);
+    endDirectRead(started, page != null, budget);
+    requireNonNull(page).rows().forEach(this::count);
+    return page;
+  }
+
+  private void endDirectRead(long startedNanos, boolean wasReady, ReadBudget budget) {
+    long tookNanos = System.nanoTime() - startedNanos;
+    budget.chargeRead(tookNanos);
+    if (!wasReady) {
+      throw miss();
+    }
+    misses.increment();
+    requests.increment();
+    nanos.add(tookNanos);
   }
 
   CacheMissException miss() {

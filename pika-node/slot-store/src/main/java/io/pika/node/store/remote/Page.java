@@ -1,5 +1,6 @@
 package io.pika.node.store.remote;
 
+import io.pika.node.storage.TableReads;
 import io.pika.node.store.format.Layout;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All keys of a slot in [from, to), so a key that is not among the rows is absent. A row may hold only the start of its value. The contents
@@ -46,6 +48,14 @@ final class Page {
 
   static Page empty(byte[] from, byte[] to, long version) {
     return new Page(from, to, version, Layout.NO_VALUE, new int[1]);
+  }
+
+  /** The value of a row, or the head of its entry if it is truncated. Null for an absent key. */
+  static byte @Nullable [] valueOrHead(TableReads.@Nullable Row row) {
+    if (row == null) {
+      return null;
+    }
+    return row.isTruncated() ? Arrays.copyOf(row.value(), Layout.HEAD_BYTES) : row.value();
   }
 
   int rows() {

@@ -7,6 +7,7 @@ import io.pika.node.store.engine.EngineIterator;
 import io.pika.node.store.engine.EngineMaintenance;
 import io.pika.node.store.engine.EngineSnapshot;
 import io.pika.node.store.engine.NoMaintenance;
+import io.pika.node.store.engine.ReadBudget;
 import io.pika.node.store.engine.RemoteReader;
 import io.pika.node.store.engine.StorageEngine;
 import io.pika.node.store.format.FullSyncState;
@@ -105,10 +106,22 @@ public final class RemoteEngine implements StorageEngine, RemoteReader {
   @Override
   public byte @Nullable [] getCached(byte[] key) {
     if (isSlotData(key)) {
-      return slot(key).getCached(Layout.relative(key));
+      return slot(key).getCached(Layout.relative(key), Integer.MAX_VALUE, ReadBudget.NONE);
     }
     byte[] value = local.get(key);
     return value == null ? null : value.clone();
+  }
+
+  @Override
+  public byte @Nullable [] getCached(byte[] key, int maxBytes, ReadBudget budget) {
+    return isSlotData(key) ? slot(key).getCached(Layout.relative(key), maxBytes, budget) : getCached(key);
+  }
+
+  @Override
+  public List<byte @Nullable []> fetchHeads(List<byte[]> keys, int enoughBytes) {
+    try (RemoteSnapshot snapshot = slot(keys.getFirst()).snapshot()) {
+      return snapshot.heads(keys.stream().map(Layout::relative).toList(), enoughBytes);
+    }
   }
 
   @Override
@@ -151,7 +164,12 @@ public final class RemoteEngine implements StorageEngine, RemoteReader {
 
   @Override
   public EngineIterator iterateCached(byte[] prefix, byte[] from, byte[] to) {
-    return new PageIterator(slot(prefix), from, to, () -> {});
+    return iterateCached(prefix, from, to, ReadBudget.NONE);
+  }
+
+  @Override
+  public EngineIterator iterateCached(byte[] prefix, byte[] from, byte[] to, ReadBudget budget) {
+    return new PageIterator(new ReadyPages(slot(prefix), budget), from, to, () -> {});
   }
 
   @Override

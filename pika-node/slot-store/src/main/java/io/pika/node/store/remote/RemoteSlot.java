@@ -1,6 +1,7 @@
 package io.pika.node.store.remote;
 
 import io.pika.node.storage.TableReads;
+import io.pika.node.store.engine.ReadBudget;
 import io.pika.node.store.format.CollectionIds;
 import io.pika.node.store.format.Layout;
 import java.util.HashSet;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each flush makes a new version. It patches the cached pages first and publishes the version last, so a cached page is valid from its
  * own version up to the current one. A fetched page is cached only if no flush has begun since its version.
  */
-final class RemoteSlot implements PageSource {
+final class RemoteSlot {
   /** Of the lookups that found a key absent, one in this many also reads the gap after the key. */
   private static final int GAP_PROBE_INTERVAL = 16;
 
@@ -24,6 +25,7 @@ final class RemoteSlot implements PageSource {
   final MeteredReads storage;
   final ReadAhead readAhead;
   final KeyLoader keyLoader;
+  final GetBatcher batcher;
   private final Set<RemoteSnapshot> snapshots = new HashSet<>();
   private long version;
   private long offset;
@@ -43,14 +45,16 @@ final class RemoteSlot implements PageSource {
     this.cache = cache;
     this.storage = storage;
     this.keyLoader = keyLoader;
+    this.batcher = new GetBatcher(storage);
     this.readAhead = new ReadAhead(cache.capacityBytes());
   }
 
-  byte @Nullable [] getCached(byte[] key) {
+  /** Never blocks. A value may be cut to an entry's head if no more is wanted. */
+  byte @Nullable [] getCached(byte[] key, int maxBytes, ReadBudget budget) {
     Page page = cache.covering(id, key);
     int row = page == null ? -1 : page.search(key);
-    if (page == null || (row >= 0 && !page.hasValue(row, Integer.MAX_VALUE))) {
-      throw storage.miss();
+    if (page == null || (row >= 0 && !page.hasValue(row, maxBytes))) {
+      return readNow(key, maxBytes, budget);
     }
     storage.hits.increment();
     if (row < 0) {
@@ -58,28 +62,22 @@ final class RemoteSlot implements PageSource {
       return null;
     }
     page.touch();
-    return page.value(row, Integer.MAX_VALUE);
+    return page.value(row, maxBytes);
   }
 
-  @Override
-  public Page page(TableReads.Range rest) {
-    Page page = cached(rest);
-    if (page == null) {
+  /**
+   * The row cache keeps the result, so it gets no page. It needs no snapshot either: if the pin passes the offset meanwhile, the
+   * read is at worst not ready.
+   */
+  private byte @Nullable [] readNow(byte[] key, int maxBytes, ReadBudget budget) {
+    if (!storage.isLocal() || !budget.allowsRead()) {
       throw storage.miss();
     }
-    storage.hits.increment();
-    page.touch();
-    return page;
+    return Page.valueOrHead(storage.getNow(at(), key, Math.max(maxBytes, Page.SHORT_VALUE_BYTES), budget));
   }
 
-  @Override
-  public Page pageWithValues(TableReads.Range rest) {
-    throw storage.miss();
-  }
-
-  @Override
-  public byte[] longValue(byte[] key) {
-    throw storage.miss();
+  private synchronized TableReads.At at() {
+    return new TableReads.At(id, offset);
   }
 
   /** The page at which a scan of the range starts. */

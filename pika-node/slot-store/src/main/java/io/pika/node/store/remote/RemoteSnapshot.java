@@ -5,8 +5,10 @@ import io.pika.node.store.api.StoreException;
 import io.pika.node.store.engine.EngineIterator;
 import io.pika.node.store.engine.EngineSnapshot;
 import io.pika.node.store.engine.LongValueException;
+import io.pika.node.store.engine.ReadBudget;
 import io.pika.node.store.format.Layout;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,8 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
   /** Longer values are never read ahead. */
   static final int MAX_SCANNED_VALUE_BYTES = 256 << 10;
   private static final int MAX_KEYS_PER_GET = 1024;
+  /** The row cache takes values of up to about this size. */
+  private static final int MAX_LOCAL_VALUE_BYTES = 16 << 10;
   /** A scan of keys counts each as this much, because the storage server still reads past the values. */
   private static final int BYTES_PER_SCANNED_KEY = 256;
 
@@ -94,8 +98,17 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
     return values;
   }
 
+  /** The entries of the first keys, at least one, with the long ones cut to their heads. Makes one request. */
+  List<byte @Nullable []> heads(List<byte[]> keys, int enoughBytes) {
+    List<byte @Nullable []> heads = new ArrayList<>();
+    fetch(keys.subList(0, Math.min(keys.size(), MAX_KEYS_PER_GET)), enoughBytes, Page.SHORT_VALUE_BYTES).forEach(row -> heads.add(Page.valueOrHead(row)));
+    return heads;
+  }
+
   private List<TableReads.@Nullable Row> fetch(List<byte[]> keys, int enoughBytes, int maxValueBytes) {
-    List<TableReads.@Nullable Row> rows = slot.storage.get(at, keys, enoughBytes, maxValueBytes);
+    List<TableReads.@Nullable Row> rows = keys.size() == 1
+        ? Collections.singletonList(slot.batcher.get(at, keys.getFirst(), maxValueBytes))
+        : slot.storage.get(at, keys, enoughBytes, maxValueBytes);
     byte[] absent = null;
     int absentKeys = 0;
     for (int i = 0; i < rows.size(); i++) {
@@ -104,7 +117,7 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
       if (row == null) {
         absent = key;
         absentKeys += key[0] == Layout.META ? 1 : 0;
-      } else if (row.isTruncated() || row.valueLength() <= slot.cache.maxValueBytes()) {
+      } else if (isWorthAPage(row)) {
         PageBuilder one = new PageBuilder(0);
         one.add(key, row.value(), row.valueLength());
         Page page = one.build(key, Layout.after(key), version);
@@ -112,10 +125,17 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
         slot.offer(page);
       }
     }
-    if (absent != null) {
+    if (absent != null && !slot.storage.isLocal()) {
       learnGaps(absent, absentKeys);
     }
     return rows;
+  }
+
+  /** A server in this process answers the next lookup at once, and many small pages would slow all others. */
+  private boolean isWorthAPage(TableReads.Row row) {
+    return row.valueLength() > slot.cache.maxValueBytes()
+        ? row.isTruncated()
+        : !slot.storage.isLocal() || row.valueLength() > MAX_LOCAL_VALUE_BYTES;
   }
 
   /** Learns where the next key is, so that inserts in ascending order stop missing, and where the other keys are for the rest. */
@@ -168,9 +188,7 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
         forward && Layout.ORDER.compare(rest.to(), end) < 0
             ? new TableReads.Range(rest.from(), end, rest.direction())
             : rest,
-        isOfKeys(rest) && !wantsStrings
-            ? new TableReads.Limits(window / BYTES_PER_SCANNED_KEY, window, Page.SHORT_VALUE_BYTES)
-            : new TableReads.Limits(Integer.MAX_VALUE, window, MAX_SCANNED_VALUE_BYTES));
+        limits(rest, window, wantsStrings));
     slot.readAhead.ended(forward ? page.to : page.from, window);
     if (isOfKeys(rest)) {
       lastKeys = page;
@@ -178,6 +196,12 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
       lastElements = page;
     }
     return page;
+  }
+
+  static TableReads.Limits limits(TableReads.Range range, int windowBytes, boolean withStrings) {
+    return isOfKeys(range) && !withStrings
+        ? new TableReads.Limits(windowBytes / BYTES_PER_SCANNED_KEY, windowBytes, Page.SHORT_VALUE_BYTES)
+        : new TableReads.Limits(Integer.MAX_VALUE, windowBytes, MAX_SCANNED_VALUE_BYTES);
   }
 
   private static byte[] regionEnd(byte[] key) {
@@ -191,6 +215,13 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
     return page;
   }
 
+  /** The same without blocking. Throws a {@link CacheMissException} if the first row is not ready. */
+  Page scanNow(TableReads.Range range, TableReads.Limits limits, ReadBudget budget) {
+    Page page = toPage(range, slot.storage.scanNow(at, range, limits, budget));
+    slot.offer(page);
+    return page;
+  }
+
   /** Whether no flush has begun since this version. */
   boolean isCacheable() { return slot.accepts(version); }
 
@@ -200,7 +231,10 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
   }
 
   Page read(TableReads.Range range, TableReads.Limits limits) {
-    TableReads.Page reply = slot.storage.scan(at, range, limits);
+    return toPage(range, slot.storage.scan(at, range, limits));
+  }
+
+  private Page toPage(TableReads.Range range, TableReads.Page reply) {
     boolean forward = range.direction() == TableReads.Direction.FORWARD;
     List<TableReads.Row> rows = forward ? reply.rows() : reply.rows().reversed();
     PageBuilder builder = new PageBuilder(

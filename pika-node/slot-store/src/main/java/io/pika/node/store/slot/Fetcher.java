@@ -56,7 +56,7 @@ public final class Fetcher implements AutoCloseable {
   private final AtomicLong bytes = new AtomicLong();
   /** The first call is the one that the attempt stopped at. The others are predictions, which may fail or be skipped. */
   private final List<Call> calls = new ArrayList<>();
-  private final Map<SlotState, Set<Bytes>> keyBatches = new HashMap<>();
+  private final Map<SlotState, KeyBatch> keyBatches = new HashMap<>();
   private final Set<RangeStart> missedRanges = new HashSet<>();
   /** By the bound that it moves towards, the last miss of each walk of the current command. */
   private final Map<RangeStart, LastMiss> walks = new HashMap<>();
@@ -71,14 +71,41 @@ public final class Fetcher implements AutoCloseable {
       this(slot, Integer.MAX_VALUE);
     }
 
+    boolean isWhole() { return maxValueBytes == Integer.MAX_VALUE; }
+
     byte[] value(EngineIterator iterator) {
-      return maxValueBytes == Integer.MAX_VALUE ? iterator.value() : iterator.value(maxValueBytes);
+      return isWhole() ? iterator.value() : iterator.value(maxValueBytes);
     }
   }
 
   private interface Call {
     /** Throws a {@link LongValueException} if the first value is longer than allowed, and otherwise stops before such a value. */
     void run(int maxValueBytes);
+  }
+
+  /** Keys of one slot. It fetches only their heads unless one of them needs its value: a second request would cost more. */
+  private final class KeyBatch implements Call {
+    final Set<Bytes> keys = new LinkedHashSet<>();
+    private Source source;
+    private FetchedRows rows;
+
+    KeyBatch(Source source) {
+      this.source = source;
+      rows = rows(source);
+    }
+
+    void add(Source wanted, byte[] key) {
+      keys.add(Bytes.of(key));
+      if (wanted.isWhole() && !source.isWhole()) {
+        source = wanted;
+        rows = rows(wanted);
+      }
+    }
+
+    @Override
+    public void run(int maxValueBytes) {
+      fetchKeys(source, rows, keys.stream().map(Bytes::array).toList(), maxValueBytes);
+    }
   }
 
   private record RangeStart(Source source, Bytes key, KeyRange.Order order) {}
@@ -129,21 +156,28 @@ public final class Fetcher implements AutoCloseable {
     });
   }
 
-  void missed(SlotState slot, byte[] key) {
+  /** See {@link FetchedRows#get}. A whole value also serves for its head. */
+  byte @Nullable [] find(Source source, byte[] key) {
+    FetchedRows whole = source.isWhole() ? null : sources.get(new Source(source.slot));
+    byte[] found = whole == null ? null : whole.get(key);
+    return found != null ? found : rows(source).get(key);
+  }
+
+  /** Asks for a key's whole value, or for the head of its entry. */
+  void missed(Source source, byte[] key) {
     throwIfFailed();
     boolean readsAhead = calls.isEmpty() && fetches >= FETCHES_BEFORE_READ_AHEAD && !isLarge();
-    Set<Bytes> batch = keyBatches.get(slot);
-    if (batch == null || batch.size() == KEYS_PER_CALL) {
-      Set<Bytes> keys = new LinkedHashSet<>();
-      FetchedRows rows = rows(new Source(slot));
-      calls.add(max -> fetchKeys(slot, rows, keys.stream().map(Bytes::array).toList(), max));
-      keyBatches.put(slot, keys);
-      batch = keys;
+    KeyBatch batch = keyBatches.get(source.slot);
+    if (batch == null || batch.keys.size() == KEYS_PER_CALL) {
+      batch = new KeyBatch(source);
+      calls.add(batch);
+      keyBatches.put(source.slot, batch);
     }
-    batch.add(Bytes.of(key));
-    if (readsAhead) {
-      missed(new Source(slot), Span.up(key, new byte[]{(byte) (key[0] + 1)}), 0);
-      missed(new Source(slot), Span.down(new byte[]{key[0]}, key), 0);
+    batch.add(source, key);
+
+  if (readsAhead) {
+      missed(source, Span.up(key, new byte[]{(byte) (key[0] + 1)}), 0);
+      missed(source, Span.down(new byte[]{key[0]}, key), 0);
     }
   }
 
@@ -264,23 +298,23 @@ public final class Fetcher implements AutoCloseable {
     return deadlineNanos - System.nanoTime();
   }
 
-  private void fetchKeys(SlotState slot, FetchedRows rows, List<byte[]> keys, int maxValueBytes) {
-    int done = rows.fetchKeys(keys, () -> readKeys(slot, keys, maxValueBytes));
+  private void fetchKeys(Source source, FetchedRows rows, List<byte[]> keys, int maxValueBytes) {
+    int done = rows.fetchKeys(keys, () -> readKeys(source, keys, maxValueBytes));
     try {
       while (done < keys.size() && hasRoom() && remainingNanos() > 0) {
         List<byte[]> rest = keys.subList(done, keys.size());
-        done += rows.fetchKeys(rest, () -> readKeys(slot, rest, longValues.unreservedBytes()));
+        done += rows.fetchKeys(rest, () -> readKeys(source, rest, longValues.unreservedBytes()));
       }
     } catch (LongValueException _) {
       // The next attempt stops at that key, and reserves its value.
     }
   }
 
-  private List<byte @Nullable []> readKeys(SlotState slot, List<byte[]> keys, int maxValueBytes) {
-    List<byte @Nullable []> values = engine
-        .fetch(keys.stream().map(key -> Layout.key(slot.prefix(), key)).toList(), BYTES_PER_CALL,
-            maxValueBytes);
-    int kept = 0;
+  private List<byte @Nullable []> readKeys(Source source, List<byte[]> keys, int maxValueBytes) {
+    List<byte[]> prefixed = keys.stream().map(key -> Layout.key(source.slot.prefix(), key)).toList();
+    List<byte @Nullable []> values = source.isWhole() ? engine.fetch(prefixed, BYTES_PER_CALL, maxValueBytes) : engine.fetchHeads(prefixed, BYTES_PER_CALL);
+
+  int kept = 0;
     while (kept < values.size() && (kept == 0 || limits.hasRoomForPredictions())
         && reserve(FetchedRows.bytes(keys.get(kept), values.get(kept)))) {
       kept++;

@@ -94,7 +94,16 @@ public final class SlotLookup {
 
   private static byte @Nullable [] readStored(SlotState slot, HashedKey key, KeyReader engine,
       int maxBytes) {
-    byte[] read = engine.get(Layout.key(slot.prefix(), key.bytes()));
+    byte[] prefixed = Layout.key(slot.prefix(), key.bytes());
+    if (maxBytes <= Layout.HEAD_BYTES && key.bytes()[0] == Layout.META && engine instanceof NonBlockingReader remote) {
+      byte[] head = remote.getHead(prefixed);
+      // The row cache would take an entry that was cut for a whole one.
+      if (head == null || head.length != Layout.HEAD_BYTES) {
+        slot.reads().put(key.bytes(), head, maxBytes);
+      }
+      return head;
+    }
+    byte[] read = engine.get(prefixed);
     slot.reads().put(key.bytes(), read, maxBytes);
     return read;
   }

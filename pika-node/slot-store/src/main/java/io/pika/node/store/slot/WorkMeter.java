@@ -1,6 +1,7 @@
 package io.pika.node.store.slot;
 
 import io.pika.node.store.api.TooMuchWorkException;
+import io.pika.node.store.engine.ReadBudget;
 import io.pika.node.store.memtable.Memtable;
 import io.pika.node.store.memtable.MemtableCursor;
 import java.time.InstantSource;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * goes beyond it is cut off where it stands: it must be able to run again from the start, somewhere else. If the disk is
  * slow, or there are none but slow steps, time is up before. One thread.
  */
-public final class WorkMeter {
+public final class WorkMeter implements ReadBudget {
   public static final long UNBOUNDED = Long.MAX_VALUE;
   private static final int BYTES_PER_STEP = 1 << 10;
   private static final int COPIED_PER_STEP = 16;
@@ -25,7 +26,12 @@ public final class WorkMeter {
   private static final int ROW_BYTES = 64;
   private static final int REPORT_EVERY_BYTES = 256 << 10;
 
+  /** What a read from a storage server in this process counts as, and how long all of them may take. Later ones are fetched without the locks. */
+  private static final int STEPS_PER_READ = 24;
+  private static final long MAX_READ_NANOS = 10_000_000;
+
   private final InstantSource clock;
+  private long readNanos;
   private long left = UNBOUNDED;
   private long untilMs = Long.MAX_VALUE;
   private int sinceLook;
@@ -129,6 +135,24 @@ public final class WorkMeter {
   public void other(int steps) {
     sinceLook = LOOK_EVERY;
     spend(steps);
+  }
+
+  @Override
+  public boolean allowsRead() {
+    return readNanos < MAX_READ_NANOS;
+  }
+
+  /** Never throws, so that the read is not lost. The next step may. */
+  @Override
+  public void chargeRead(long nanos) {
+    readNanos += nanos;
+    spent += STEPS_PER_READ;
+    left -= left == UNBOUNDED ? 0 : STEPS_PER_READ;
+  }
+
+  /** For a batch that is used again. */
+  public void renewReads() {
+    readNanos = 0;
   }
 
   private void touch(long bytes) {

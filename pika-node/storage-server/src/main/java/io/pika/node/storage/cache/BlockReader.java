@@ -2,9 +2,12 @@ package io.pika.node.storage.cache;
 
 import io.pika.core.rpc.StorageProto.BlockRef;
 import io.pika.node.storage.StorageException;
+import io.pika.node.storage.WouldBlockException;
+import io.pika.node.storage.file.ReadMode;
 import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.Spool;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and verifies blocks. It keeps its last download, so adjacent blocks share a GET even if nothing is cached. One thread. */
 public final class BlockReader {
@@ -27,14 +30,20 @@ public final class BlockReader {
     }
   }
 
+  /** A longer block is put together in a spool, which may need a temporary file. */
+  private static final int MAX_READY_BYTES = 256 << 10;
   private static final Window EMPTY = new Window("", 0, ByteBuffer.allocate(0));
 
   private final BlockStore blocks;
+  private final BlockFormats formats;
   private final DiskCache cache;
   private final TableUsage usage;
   private Window window = EMPTY;
+  /** Whether the current block has needed a request. */
+  private boolean downloaded;
 
-  BlockReader(BlockStore blocks, DiskCache cache, TableUsage usage) {
+  BlockReader(BlockStore blocks, BlockFormats formats, DiskCache cache, TableUsage usage) {
+    this.formats = formats;
     this.blocks = blocks;
     this.cache = cache;
     this.usage = usage;
@@ -43,68 +52,84 @@ public final class BlockReader {
   /** Appends a block's raw content. A range that is larger than the block must fit one GET. */
   public void read(Block type, BlockRef block, Range range, Access access, Spool out)
       throws StorageException {
-    Access first = type == Block.DELTA && access.fillsCache() && cache.isBesideStore() ? Access.BULK : access;
+    if (blocks.mode() != ReadMode.BLOCKING && block.getLength() > MAX_READY_BYTES) {
+      throw new WouldBlockException();
+    }
+    boolean bypasses = type == Block.DELTA && access.fillsCache() && cache.isBesideStore();
+    if (tryRead(type, block, range, bypasses ? Access.BULK : access, out)) {
+      return;
+    }
+    if (blocks.mode() != ReadMode.BLOCKING) {
+      throw new WouldBlockException();
+    }
+    blocks.evict(block.getObject());
     // The second attempt tells a damaged cache file from a damaged object.
-    if (!tryRead(type, block, range, first, out) && !tryRead(type, block, range, Access.VERIFY, out)) {
-      throw Block.damaged(block.getObject(),
-          "wrong checksum or length of the block at offset " + block.getOffset());
+    if (!tryRead(type, block, range, Access.VERIFY, out)) {
+      throw Block.damaged(block.getObject(), "wrong checksum or length of the block at offset " + block.getOffset());
     }
   }
 
-  private boolean tryRead(Block type, BlockRef block, Range range, Access access, Spool out)
-      throws StorageException {
+  private boolean tryRead(Block type, BlockRef block, Range range, Access access, Spool out) throws StorageException {
+    downloaded = false;
+    ByteBuffer first = piece(type, block, 0, range, access);
+    if (first.limit() == block.getLength()) {
+      return decode(type, block, first, access, out);
+    }
     try (Spool stored = cache.newSpool()) {
       stored.expect(block.getLength());
-      boolean downloaded = fetch(block, range, access, stored);
-      if (type == Block.CHUNK && access.fillsCache()) {
-        (downloaded ? usage.misses : usage.hits).increment();
+      // It stays short if the object is.
+      for (ByteBuffer next = first; next.hasRemaining(); next = piece(type, block, stored.size(), range, access)) {
+        stored.write(next);
       }
-      if (Block.matches(block, stored.content())) {
-        blocks.decode(type, stored.content(), block.getObject(), block.getOffset(), out);
-        return true;
-      }
+      return decode(type, block, stored.content(), access, out);
     }
-    window = EMPTY;
-    if (access != Access.VERIFY) {
-      cache.evict(block.getObject());
-    }
-    return false;
   }
 
-  /** Returns whether it made a request. The output is short if the object is. */
-  private boolean fetch(BlockRef block, Range range, Access access, Spool out) throws StorageException {
-    boolean downloaded = false;
+  private boolean decode(Block type, BlockRef block, ByteBuffer stored, Access access, Spool out) throws StorageException {
+    if (access.fillsCache() && (type == Block.CHUNK || type == Block.KEYS || (type == Block.VALUES && downloaded))) {
+      (downloaded ? usage.misses : usage.hits).increment();
+    }
+    if (!Block.matches(block, stored)) {
+      window = EMPTY;
+      return false;
+    }
+    formats.decode(type, stored, block, blocks.mode(), out);
+    return true;
+  }
+
+  /** Some of a block's bytes after the first ones; empty at the end of the block or of its object. */
+  private ByteBuffer piece(Block type, BlockRef block, int done, Range range, Access access) throws StorageException {
     String object = block.getObject();
-    while (out.size() < block.getLength()) {
-      long at = block.getOffset() + out.size();
-      int missing = block.getLength() - out.size();
-      ByteBuffer piece = readLocal(object, at, missing, access);
-      if (!piece.hasRemaining()) {
-        download(object, out.size() == 0 ? range : new Range(at, range.to()), access);
-        downloaded = true;
-        piece = window.slice(object, at, missing);
-        if (!piece.hasRemaining()) {
-          break;
-        }
-      }
-      out.write(piece);
-    }
-    return downloaded;
-  }
-
-  private ByteBuffer readLocal(String object, long offset, int maxLength, Access access) {
-    ByteBuffer piece = window.slice(object, offset, maxLength);
-    if (piece.hasRemaining() || access == Access.VERIFY) {
+    long at = block.getOffset() + done;
+    int missing = block.getLength() - done;
+    ByteBuffer piece = window.slice(object, at, missing);
+    if (piece.hasRemaining() || missing == 0) {
       return piece;
     }
-    byte[] cached = cache.read(object, offset, maxLength, access);
-    return cached == null ? piece : ByteBuffer.wrap(cached);
+    byte[] local = access == Access.VERIFY ? null : readLocal(type, object, at, missing, access);
+    if (local != null) {
+      return ByteBuffer.wrap(local);
+    }
+    if (blocks.mode() != ReadMode.BLOCKING) {
+      throw new WouldBlockException();
+    }
+    download(object, done == 0 ? range : new Range(at, range.to()), access);
+    downloaded = true;
+    return window.slice(object, at, missing);
+  }
+
+  /** A delta is read once and whole, so its file is not worth keeping open. */
+  private byte @Nullable [] readLocal(Block type, String object, long offset, int maxLength, Access access) {
+    if (blocks.cachesObjects()) {
+      return cache.read(object, offset, maxLength, access, blocks.mode());
+    }
+    return type == Block.DELTA ? null : blocks.readInPlace(object, offset, maxLength);
   }
 
   private void download(String object, Range range, Access access) throws StorageException {
     int length = (int) Math.min(MAX_GET_BYTES, range.to() - range.from());
     window = new Window(object, range.from(), blocks.download(object, range.from(), length));
-    if (access.fillsCache()) {
+    if (access.fillsCache() && blocks.cachesObjects()) {
       cache.write(object, range.from(), window.bytes(), access, usage);
     }
   }

@@ -5,14 +5,16 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
-import io.pika.core.encryption.DataKey;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.rpc.StorageProto.BlockRef;
 import io.pika.core.rpc.StorageProto.Manifest;
-import io.pika.node.encryption.EncryptedBlock;
 import io.pika.node.encryption.KeySource;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.storage.ObjectStoreException;
 import io.pika.node.storage.StorageException;
+import io.pika.node.storage.codec.BlockCodecs;
+import io.pika.node.storage.file.OpenFiles;
+import io.pika.node.storage.file.ReadMode;
 import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.ObjectName;
 import io.pika.node.storage.format.Spool;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +32,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,101 +51,104 @@ public final class BlockStore {
   }
 
   /** The copies are keyed by their originals, which were found missing. */
-  private record Shared(MemoryCache indexPages, MemoryCache chunks, Executor prefetch,
-      Map<Integer, TableUsage> tables, KeySource keys, Cache<String, String> copies,
-      BooleanSupplier isReplica) {}
+  private record Shared(ObjectStore objects, DiskCache cache, MemoryCache indexPages, MemoryCache chunks, Executor prefetch,
+      Map<Integer, TableUsage> tables, Cache<String, String> copies, @Nullable OpenFiles storeFiles) {}
 
   private final ObjectStore objects;
   private final DiskCache cache;
   private final Shared shared;
+  private final BlockFormats formats;
+  private final BooleanSupplier isReplica;
   private final TableUsage usage;
   /** The table whose key encrypts new blocks. */
   private final int table;
+  private final ReadMode mode;
 
   /** Has small memory caches, and makes every request on the caller's thread. */
   public BlockStore(ObjectStore objects, DiskCache cache) {
     this(objects, cache, DEFAULT_MEMORY_BYTES, Runnable::run);
   }
 
-  /**
-   * @param memoryBytes heap for index pages and decoded chunks
-   * @param prefetch runs the parallel requests of one read, at most one for each layer
-   */
+  /** Reads everything through the disk cache. */
   public BlockStore(ObjectStore objects, DiskCache cache, long memoryBytes, Executor prefetch) {
-    this(objects, cache, new Shared(new MemoryCache(memoryBytes / 3 * 2), new MemoryCache(memoryBytes / 3),
-        prefetch, new ConcurrentHashMap<>(), KeySource.NONE,
-        Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_REMEMBERED_COPIES).build(),
-        () -> false), new TableUsage(), NO_TABLE);
+    this(objects, cache, memoryBytes, prefetch, null);
   }
 
-  private BlockStore(ObjectStore objects, DiskCache cache, Shared shared, TableUsage usage, int table) {
-    this.objects = objects;
-    this.cache = cache;
+  /**
+   * Writes the newest format, without encryption.
+   *
+   * @param memoryBytes heap for index pages and decoded chunks
+   * @param prefetch runs the parallel requests of one read, at most one for each layer
+   * @param storeFiles the store's own files if it is a local directory. They are then read in place, and never copied to the disk cache
+   */
+  public BlockStore(ObjectStore objects, DiskCache cache, long memoryBytes, Executor prefetch, @Nullable OpenFiles storeFiles) {
+    this(new Shared(objects, cache, new MemoryCache(memoryBytes / 6 * 5), new MemoryCache(memoryBytes / 6), prefetch, new ConcurrentHashMap<>(),
+        Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_REMEMBERED_COPIES).build(), storeFiles),
+        new BlockFormats(KeySource.NONE, () -> FeatureLevel.MAX, new BlockCodecs(), cache::newSpool), () -> false, new TableUsage(), NO_TABLE, ReadMode.BLOCKING);
+  }
+
+  private BlockStore(Shared shared, BlockFormats formats, BooleanSupplier isReplica, TableUsage usage, int table, ReadMode mode) {
+    this.objects = shared.objects();
+    this.cache = shared.cache();
     this.shared = shared;
+    this.formats = formats;
+    this.isReplica = isReplica;
     this.usage = usage;
     this.table = table;
+    this.mode = mode;
   }
 
   /** A view that decrypts. While encryption is on, only the view of a table can write anything but {@link #putUnencrypted}. */
   public BlockStore withKeys(KeySource keys) {
-    return new BlockStore(objects, cache,
-        new Shared(indexPages(), chunks(), shared.prefetch(), shared.tables(), keys, shared.copies(),
-            shared.isReplica()),
-        usage, table);
+    return new BlockStore(shared, new BlockFormats(keys, formats.featureLevel(), formats.codecs(), formats.spools()), isReplica, usage, table, mode);
+  }
+
+  /** A view that writes only what the cluster's feature level allows. */
+  public BlockStore atLevel(IntSupplier featureLevel) {
+    return new BlockStore(shared, new BlockFormats(keys(), featureLevel, formats.codecs(), formats.spools()), isReplica, usage, table, mode);
   }
 
   /** A view that knows when this cluster is a standby. */
-  public BlockStore replicaWhile(BooleanSupplier isReplica) {
-    return new BlockStore(objects, cache,
-        new Shared(indexPages(), chunks(), shared.prefetch(), shared.tables(), keys(), shared.copies(),
-            isReplica),
-        usage, table);
+  public BlockStore replicaWhile(BooleanSupplier isStandby) {
+    return new BlockStore(shared, formats, isStandby, usage, table, mode);
+  }
+
+  /** A view whose {@linkplain #newReader readers} wait only as far as a mode allows. */
+  public BlockStore reading(ReadMode other) {
+    return new BlockStore(shared, formats, isReplica, usage, table, other);
+  }
+
+  public ReadMode mode() {
+    return mode;
+  }
+
+  /** Whether new chunks consist of key blocks and value blocks. */
+  public boolean writesSections() {
+    return formats.writesSegments();
   }
 
   /** Whether the objects of other clusters are being replicated into this store, late and in any order. */
   public boolean isReplica() {
-    return shared.isReplica().getAsBoolean();
+    return isReplica.getAsBoolean();
   }
 
   public KeySource keys() {
-    return shared.keys();
+    return formats.keys();
   }
 
   /** A view with the same caches that encrypts with a table's key, and whose work is counted for that table. */
   public BlockStore forTable(int id) {
-    return new BlockStore(objects, cache, shared,
-        shared.tables().computeIfAbsent(id, absent -> new TableUsage()), id);
+    return new BlockStore(shared, formats, isReplica, shared.tables().computeIfAbsent(id, absent -> new TableUsage()), id, mode);
   }
 
   /** Like {@link #forTable}, but keeps no state for the table. */
   public BlockStore encryptingFor(int id) {
-    return new BlockStore(objects, cache, shared, usage, id);
+    return new BlockStore(shared, formats, isReplica, usage, id, mode);
   }
 
   /** Appends a block to the content of an object, encrypted if encryption is on. */
   public BlockRef encode(Block type, ByteBuffer raw, String object, Spool out) throws StorageException {
-    Optional<DataKey> key = keys().forWriting(table);
-    if (key.isEmpty()) {
-      return type.encode(raw, object, out);
-    }
-    try (Spool plain = newSpool()) {
-      plain.expect(Block.maxStoredBytes(raw.remaining()));
-      type.encode(raw, object, plain);
-      out.expect(key.get().encryptedSize(plain.size()) + Block.HEADER_BYTES + Block.TRAILER_BYTES);
-      return EncryptedBlock.encrypt(plain.content(), key.get(), object, out);
-    }
-  }
-
-  void decode(Block type, ByteBuffer stored, String object, long offset, Spool out) throws StorageException {
-    if (!type.isEncrypted(stored)) {
-      type.decode(stored, object, out);
-      return;
-    }
-    try (Spool plain = newSpool()) {
-      plain.expect(stored.limit());
-      EncryptedBlock.decrypt(stored, keys(), object, offset, plain);
-      type.decode(plain.content(), object, out);
-    }
+    return formats.encode(table, type, raw, object, out);
   }
 
   public void forgetTable(int table) {
@@ -163,7 +170,7 @@ public final class BlockStore {
 
   /** Whether a chunk can probably be read without a request. */
   public boolean isCached(BlockRef chunk) {
-    return cache.contains(chunk.getObject(), chunk.getOffset())
+    return shared.storeFiles() != null || cache.contains(chunk.getObject(), chunk.getOffset())
         || chunks().find(chunk, MemoryCache.Value.class) != null;
   }
 
@@ -174,6 +181,9 @@ public final class BlockStore {
 
   /** Runs reads in parallel to fill the caches. It ignores damage, which is reported to the reader that needs the block. */
   public void prefetch(List<Callable<?>> reads) throws StorageException {
+    if (mode != ReadMode.BLOCKING) {
+      return;
+    }
     List<FutureTask<?>> tasks = new ArrayList<>();
     reads.forEach(read -> tasks.add(new FutureTask<>(read)));
     tasks.forEach(shared.prefetch()::execute);
@@ -219,16 +229,30 @@ public final class BlockStore {
   /** Frees idle buffers, and cached data if the disk is short of space. Call it about once a second. */
   public void sweep() {
     cache.sweep();
+    if (shared.storeFiles() != null) {
+      shared.storeFiles().sweep();
+    }
   }
 
   public BlockReader newReader() {
-    return new BlockReader(this, cache, usage);
+    return new BlockReader(this, formats, cache, usage);
+  }
+
+  /** Whether the disk cache may hold the store's objects. */
+  boolean cachesObjects() {
+    return shared.storeFiles() == null;
+  }
+
+  /** The start of a range from the store's own file. Null if there is no such file here, which a download then explains. */
+  byte @Nullable [] readInPlace(String object, long offset, int maxLength) {
+    OpenFiles files = shared.storeFiles();
+    return files == null ? null : files.read(Objects.requireNonNullElse(shared.copies().getIfPresent(object), object), offset, maxLength, mode);
   }
 
   /** Uploads a delta or pack. Its name is unique, so an existing object can only be an earlier attempt of this request. */
   public void upload(String object, ByteBuffer content) throws StorageException {
     put(object, content);
-    if (!cache.isBesideStore()) {
+    if (cachesObjects() && !cache.isBesideStore()) {
       cache.write(object, 0, content, Access.SCAN, usage);
     }
   }
@@ -335,7 +359,7 @@ public final class BlockStore {
       for (long at = 0; stored.size() == at; at += BlockReader.MAX_GET_BYTES) {
         stored.write(get(object, at, BlockReader.MAX_GET_BYTES));
       }
-      decode(type, stored.content(), object, 0, raw);
+      formats.decodeUnsegmented(type, stored.content(), object, 0, raw);
       return ByteString.copyFrom(raw.content());
     }
   }
@@ -379,20 +403,23 @@ public final class BlockStore {
   public byte @Nullable [] getLocal(String name) {
     ByteString stored = ByteString.EMPTY;
     byte[] piece;
-    while ((piece = cache.read(name, stored.size(), Integer.MAX_VALUE, Access.POINT)) != null) {
+    while ((piece = cache.read(name, stored.size(), Integer.MAX_VALUE, Access.POINT, ReadMode.BLOCKING)) != null) {
       stored = stored.concat(ByteString.copyFrom(piece));
     }
     try (Spool raw = newSpool()) {
-      decode(Block.LOCAL, stored.asReadOnlyByteBuffer(), name, 0, raw);
+      formats.decodeUnsegmented(Block.LOCAL, stored.asReadOnlyByteBuffer(), name, 0, raw);
       return ByteString.copyFrom(raw.content()).toByteArray();
     } catch (StorageException | UncheckedIOException unreadable) {
       return null;
     }
   }
 
-  /** Removes an object or local bytes from the disk cache. */
+  /** Removes an object or local bytes from the disk cache, and closes the object's file. */
   public void evict(String name) {
     cache.evict(name);
+    if (shared.storeFiles() != null) {
+      shared.storeFiles().forget(name);
+    }
   }
 
   public List<String> listKeys(String prefix) throws StorageException {
@@ -408,7 +435,7 @@ public final class BlockStore {
   }
 
   public void delete(String object) throws StorageException {
-    cache.evict(object);
+    evict(object);
     usage.deletes.increment();
     try {
       objects.delete(object);
@@ -420,7 +447,7 @@ public final class BlockStore {
   /** Deletes in any order, with few requests. */
   public void deleteAll(List<String> keys) throws StorageException {
     if (!keys.isEmpty()) {
-      keys.forEach(cache::evict);
+      keys.forEach(this::evict);
       send(usage.deletes, () -> {
         objects.deleteAll(keys);
         return keys;

@@ -1,10 +1,11 @@
 package io.pika.node.storage.cache;
 
 import io.pika.core.disk.FreeSpace;
+import io.pika.node.storage.file.OpenFiles;
+import io.pika.node.storage.file.ReadMode;
 import io.pika.node.storage.format.BufferPool;
 import io.pika.node.storage.format.Spool;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -37,7 +38,10 @@ import org.slf4j.LoggerFactory;
  * never hides a changed object-store setting. Thread-safe; no file is touched under the monitor, which heartbeats need on a stalled disk too.
  */
 public final class DiskCache {
-  private static final int MAX_EXTENT_BYTES = 256 << 10;
+  private static final int MIN_EXTENT_BYTES = 256 << 10;
+  private static final int MAX_EXTENT_BYTES = 2 << 20;
+  /** A cache has room for at least this many of its largest extents, unless those are of the smallest size. */
+  private static final int MIN_EXTENTS = 512;
   private static final int FILE_SYSTEM_BLOCK_BYTES = 4 << 10;
   /** Bounds the number of files and their index on the heap. */
   private static final long MAX_EXTENTS = Runtime.getRuntime().maxMemory() / 4096;
@@ -61,6 +65,7 @@ public final class DiskCache {
   }
 
   private final Path directory;
+  private final OpenFiles files;
   private final long capacityBytes;
   private final Placement placement;
   private final LongSupplier freeSpace;
@@ -88,20 +93,22 @@ public final class DiskCache {
     this(directory, capacityBytes, DiskCache::delete);
   }
 
-  public DiskCache(Path directory, long capacityBytes, Placement placement, LongSupplier freeSpace) {
-    this(directory, capacityBytes, placement, freeSpace, DiskCache::delete);
+  /** Has the directory of these files, which stay the caller's. */
+  public DiskCache(OpenFiles files, long capacityBytes, Placement placement, LongSupplier freeSpace) {
+    this(files, capacityBytes, placement, freeSpace, DiskCache::delete);
   }
 
   DiskCache(Path directory, long capacityBytes, Consumer<Path> deleter) {
-    this(directory, capacityBytes, Placement.APART, () -> Long.MAX_VALUE, deleter);
+    this(OpenFiles.keepingNone(directory), capacityBytes, Placement.APART, () -> Long.MAX_VALUE, deleter);
   }
 
-  private DiskCache(Path directory, long capacityBytes, Placement placement, LongSupplier freeSpace,
+  private DiskCache(OpenFiles files, long capacityBytes, Placement placement, LongSupplier freeSpace,
       Consumer<Path> deleter) {
     this.placement = placement;
     this.freeSpace = freeSpace;
     this.deleter = deleter;
-    this.directory = directory;
+    this.files = files;
+    this.directory = files.directory();
     this.capacityBytes = capacityBytes;
     this.buffers = new BufferPool(Math.min(capacityBytes, Runtime.getRuntime().maxMemory()) / 8);
     this.fallback = new BufferPool(Math.min(capacityBytes, Runtime.getRuntime().maxMemory()) / 8);
@@ -148,6 +155,7 @@ public final class DiskCache {
   void sweep() {
     buffers.sweep();
     fallback.sweep();
+    files.sweep();
     long missingBytes = FreeSpace.FOR_CACHES - measure();
     if (missingBytes > 0) {
       evictOldest(missingBytes);
@@ -163,22 +171,21 @@ public final class DiskCache {
   }
 
   /** The cached bytes from an offset on, which may be fewer than asked for. Null on a miss. */
-  byte @Nullable [] read(String object, long offset, int maxLength, Access access) {
+  byte @Nullable [] read(String object, long offset, int maxLength, Access access, ReadMode mode) {
     Extent extent = touch(object, offset, access);
     if (extent != null) {
-      try (RandomAccessFile file = new RandomAccessFile(path(extent).toFile(), "r")) {
-        byte[] bytes = new byte[(int) Math.min(maxLength, extent.end() - offset)];
-        file.seek(offset - extent.offset());
-        file.readFully(bytes);
+      byte[] bytes = files.read(name(extent), offset - extent.offset(), (int) Math.min(maxLength, extent.end() - offset), mode);
+      if (bytes != null) {
         hits.increment();
         return bytes;
-      } catch (IOException e) {
-        LOG.debug("Cannot read cache file {}", path(extent), e);
-        remove(extent);
-        deleteObsolete();
       }
+      LOG.debug("Cannot read cache file {}", path(extent));
+      remove(extent);
+      deleteObsolete();
     }
-    misses.increment();
+    if (mode == ReadMode.BLOCKING) {
+      misses.increment();
+    }
     return null;
   }
 
@@ -228,7 +235,7 @@ public final class DiskCache {
       return;
     }
     for (long at = offset; at < offset + content.limit();) {
-      long end = Math.min(offset + content.limit(), at + MAX_EXTENT_BYTES);
+      long end = Math.min(offset + content.limit(), at + Math.clamp(capacityBytes / MIN_EXTENTS, MIN_EXTENT_BYTES, MAX_EXTENT_BYTES));
       Extent cached = overlapping(object, at, end);
       int length = (int) ((cached == null ? end : cached.offset()) - at);
       if (length > 0) {
@@ -341,11 +348,16 @@ public final class DiskCache {
   private void deleteObsolete() {
     for (Path file = obsolete.poll(); file != null; file = obsolete.poll()) {
       deleter.accept(file);
+      files.forget(String.valueOf(file.getFileName()));
     }
   }
 
   private Path path(Extent extent) {
-    return directory.resolve(extent.id() + ".page");
+    return directory.resolve(name(extent));
+  }
+
+  private static String name(Extent extent) {
+    return extent.id() + ".page";
   }
 
   private static void delete(Path path) {

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /** The filter of one chunk, with about 0.15% false positives. The hash and the probe sequence are part of the format. */
-final class BloomFilter {
+public final class BloomFilter {
   private static final int BITS_PER_KEY = 14;
   private static final int MIN_BYTES = 8;
   private static final int PROBES = 8;
@@ -12,7 +12,7 @@ final class BloomFilter {
 
   private BloomFilter() {}
 
-  static int hash(ByteBuffer key) {
+  public static int hash(ByteBuffer key) {
     CRC32C crc = new CRC32C();
     crc.update(key.duplicate());
     return (int) crc.getValue();
@@ -28,7 +28,7 @@ final class BloomFilter {
     return ~collectionHash(element);
   }
 
-  static byte[] build(int[] hashes) {
+  public static byte[] build(int[] hashes) {
     byte[] filter = new byte[Math.max(MIN_BYTES, Math.ceilDiv(hashes.length * BITS_PER_KEY, Byte.SIZE))];
     for (int hash : hashes) {
       for (int probe = 0; probe < PROBES; probe++) {
@@ -40,7 +40,7 @@ final class BloomFilter {
   }
 
   /** An empty filter matches everything. */
-  static boolean mayContain(byte[] filter, int hash) {
+  public static boolean mayContain(byte[] filter, int hash) {
     for (int probe = 0; probe < PROBES && filter.length > 0; probe++) {
       int bit = bit(hash, probe, filter);
       if ((filter[bit / Byte.SIZE] & (1 << (bit % Byte.SIZE))) == 0) {

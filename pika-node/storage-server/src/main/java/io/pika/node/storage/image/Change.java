@@ -21,19 +21,7 @@ record Change(int slot, long sequence, Type type, ByteBuffer key, ByteBuffer val
   private static final List<Type> TYPES = List.of(Type.values());
 
   Change(int slot, long sequence, Type type, ByteBuffer key, ByteBuffer value) {
-    this(slot, sequence, type, key, value, word(key, 0), word(key, Long.BYTES), word(key, 2 * Long.BYTES));
-  }
-
-  /** Big-endian, and padded with zeros. */
-  private static long word(ByteBuffer key, int from) {
-    if (from + Long.BYTES <= key.limit()) {
-      return key.getLong(from);
-    }
-    long word = 0;
-    for (int at = from; at < from + Long.BYTES; at++) {
-      word = word << Byte.SIZE | (at < key.limit() ? Byte.toUnsignedLong(key.get(at)) : 0);
-    }
-    return word;
+    this(slot, sequence, type, key, value, Keys.word(key, 0), Keys.word(key, Long.BYTES), Keys.word(key, 2 * Long.BYTES));
   }
 
   /** The encoding is for sort runs, which do not outlive the process. */

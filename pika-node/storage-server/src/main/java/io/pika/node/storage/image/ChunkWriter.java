@@ -4,31 +4,30 @@ import com.google.protobuf.ByteString;
 import io.pika.core.rpc.StorageProto.ChunkRef;
 import io.pika.core.rpc.StorageProto.RangeDeletes;
 import io.pika.node.storage.StorageException;
-import io.pika.node.storage.format.Block;
-import io.pika.node.storage.format.Spool;
 import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
 
 /** Collects the entries of one chunk, and what its index entry says about them. */
 final class ChunkWriter implements AutoCloseable {
-  private final Spool content;
+  private final ChunkContent content;
   private final ChunkRef.Builder chunk = ChunkRef.newBuilder();
   private final IntStream.Builder hashes = IntStream.builder();
   private ByteBuffer lastKey = ByteBuffer.allocate(0);
+  private int rawBytes;
 
-  ChunkWriter(Spool content) {
+  ChunkWriter(ChunkContent content) {
     this.content = content;
   }
 
   int size() {
-    return content.size();
+    return rawBytes;
   }
 
   int slot() {
     return chunk.getSlot();
   }
 
-  void add(Entry entry) {
+  void add(Entry entry) throws StorageException {
     ByteBuffer key = ByteBuffer.wrap(Keys.bound(entry.key().key()));
     if (size() == 0) {
       chunk.setSlot(entry.key().slot()).setFirstKey(ByteString.copyFrom(key.array()));
@@ -47,7 +46,8 @@ final class ChunkWriter implements AutoCloseable {
     if (entry.kind() != EntryKind.PUT || chunk.hasRangeDeletes()) {
       chunk.setHasTombstones(true);
     }
-    Chunk.encode(entry, content);
+    content.add(entry);
+    rawBytes = Math.toIntExact(rawBytes + entry.rawBytes());
     lastKey = key;
   }
 
@@ -66,10 +66,11 @@ final class ChunkWriter implements AutoCloseable {
     }
   }
 
-  ChunkRef finish(PackWriter packs) throws StorageException {
+  ChunkRef finish() throws StorageException {
+    content.finish(chunk);
     return chunk.setLastKey(ByteString.copyFrom(lastKey.array())).setRawBytes(size())
         .setFilter(ByteString.copyFrom(BloomFilter.build(hashes.build().toArray())))
-        .setBlock(packs.write(Block.CHUNK, content.content())).build();
+        .build();
   }
 
   @Override

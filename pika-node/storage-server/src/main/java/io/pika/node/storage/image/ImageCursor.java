@@ -51,6 +51,11 @@ public final class ImageCursor implements AutoCloseable {
     return requireNonNull(entry).value().duplicate();
   }
 
+  /** More than {@link #value} has if the reader has asked for less. */
+  public int valueLength() {
+    return requireNonNull(entry).valueLength();
+  }
+
   public byte[] keyBytes() {
     return Keys.copy(key());
   }

@@ -6,6 +6,7 @@ import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.Access;
 import io.pika.node.storage.cache.BlockReader;
 import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.file.ReadMode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,14 +25,25 @@ public final class ImageReader {
 
   private final BlockStore blocks;
   private final List<Layer> layers;
+  private final int maxValueBytes;
 
   public ImageReader(BlockStore blocks, Image image) {
     this(blocks, Images.layers(image));
   }
 
   ImageReader(BlockStore blocks, List<Layer> layers) {
+    this(blocks, layers, Integer.MAX_VALUE);
+  }
+
+  private ImageReader(BlockStore blocks, List<Layer> layers, int maxValueBytes) {
     this.blocks = blocks;
     this.layers = layers;
+    this.maxValueBytes = maxValueBytes;
+  }
+
+  /** A reader whose values may be cut after so many bytes, which can spare it the value blocks. */
+  public ImageReader wanting(int valueBytes) {
+    return new ImageReader(blocks, layers, valueBytes);
   }
 
   /** Null if the key is absent. */
@@ -45,11 +57,13 @@ public final class ImageReader {
   public ImageCursor find(int slot, ByteBuffer key) throws StorageException {
     SlotKey target = new SlotKey(slot, key);
     int hash = BloomFilter.hash(target.key());
-    prefetchIndex(target);
+    IndexPrefetch prefetch = new IndexPrefetch(target);
     for (Layer layer : layers) {
-      if (mayAffect(layer, target, target, hash)) {
-        LayerSource source = new LayerSource(open(layer), Scan.ALL, Access.POINT, 0);
-        EntryKind kind = source.lookup(target);
+      LayerReader reader = new LayerReader(blocks, layer, Access.POINT, prefetch);
+      if (mayAffect(reader, target, target, hash)) {
+        LayerSource source = new LayerSource(reader, Scan.ALL, Access.POINT, 0, maxValueBytes);
+
+  EntryKind kind = source.lookup(target);
         if (kind == EntryKind.PUT) {
           return new ImageCursor(List.of(source), Scan.ALL, 1);
         }
@@ -84,19 +98,20 @@ public final class ImageReader {
     if (scan.from().compareTo(scan.to()) >= 0) {
       return new ImageCursor(List.of(), scan, 0);
     }
-    prefetchIndex(scan.start());
+    IndexPrefetch prefetch = new IndexPrefetch(scan.start());
     boolean filtered = Keys.inOneCollection(scan.from().key(), scan.to().key());
-    List<Layer> relevant = new ArrayList<>();
+    List<LayerReader> relevant = new ArrayList<>();
     for (Layer layer : layers) {
-      if (!filtered
-          || mayAffect(layer, scan.from(), scan.to(), BloomFilter.collectionHash(scan.from().key()))) {
-        relevant.add(layer);
+      LayerReader reader = new LayerReader(blocks, layer, Access.POINT, prefetch);
+      if (!filtered || mayAffect(reader, scan.from(), scan.to(), BloomFilter.collectionHash(scan.from().key()))) {
+        relevant.add(reader);
       }
     }
-    prefetchChunks(relevant, scan);
+
+  prefetchChunks(relevant, scan);
     return new ImageCursor(relevant.stream()
         .map(
-            layer -> new LayerSource(open(layer), scan, Access.SEEK, SCAN_READ_AHEAD_BYTES / relevant.size()))
+            layer -> new LayerSource(layer, scan, Access.SEEK, SCAN_READ_AHEAD_BYTES / relevant.size(), maxValueBytes))
         .toList(),
         scan, Long.MAX_VALUE);
   }
@@ -133,7 +148,7 @@ public final class ImageReader {
     return layers.stream()
         .map(layer -> new LayerSource(new LayerReader(blocks, layer, Access.BULK), scan, Access.BULK,
             Math.clamp((long) (layer.getRawBytes() / total * BULK_READ_AHEAD_BYTES), 4 * Chunk.TARGET_BYTES,
-                BlockReader.MAX_GET_BYTES)))
+                BlockReader.MAX_GET_BYTES), maxValueBytes))
         .toList();
   }
 
@@ -167,30 +182,51 @@ public final class ImageReader {
   }
 
   /** One chunk decides: a range that extends past it includes its last key. */
-  private boolean mayAffect(Layer layer, SlotKey from, SlotKey to, int hash) throws StorageException {
-    IndexEntry chunk = new IndexCursor(open(layer), Scan.ALL).seek(from);
+  private static boolean mayAffect(LayerReader layer, SlotKey from, SlotKey to, int hash) throws StorageException {
+    IndexEntry chunk = layer.chunkFrom(from);
     return chunk != null && (chunk.mayContain(to, hash) || chunk.mayDelete(from, to));
   }
 
-  private void prefetchIndex(SlotKey key) throws StorageException {
-    List<Callable<?>> reads = new ArrayList<>();
-    for (Layer layer : layers) {
-      LayerReader reader = open(layer);
-      if (!reader.hasCachedPath(key)) {
-        reads.add(() -> new IndexCursor(reader, Scan.ALL).seek(key) != null);
-      }
+  /** At the first index page that a read misses, loads those of all layers for its key. */
+  private final class IndexPrefetch implements LayerReader.MissListener {
+    private final SlotKey key;
+    private boolean done;
+
+    IndexPrefetch(SlotKey key) {
+      this.key = key;
     }
-    prefetch(reads);
+
+    @Override
+    public void beforeRead() throws StorageException {
+      if (done || blocks.mode() != ReadMode.BLOCKING) {
+        return;
+      }
+      done = true;
+      List<Callable<?>> reads = new ArrayList<>();
+      for (Layer layer : layers) {
+        LayerReader reader = open(layer);
+        if (!reader.hasCachedPath(key)) {
+          reads.add(() -> reader.chunkFrom(key) != null);
+        }
+      }
+      prefetch(reads);
+    }
   }
 
-  private void prefetchChunks(List<Layer> relevant, Scan scan) throws StorageException {
+  private void prefetchChunks(List<LayerReader> relevant, Scan scan) throws StorageException {
+    if (relevant.size() < 2 || blocks.mode() != ReadMode.BLOCKING) {
+      return;
+    }
     List<Callable<?>> reads = new ArrayList<>();
-    for (Layer layer : relevant) {
-      IndexCursor index = new IndexCursor(open(layer), scan);
+    for (LayerReader layer : relevant) {
+      IndexCursor index = new IndexCursor(layer, scan);
       IndexEntry chunk = index.seek(scan.start());
-      if (chunk != null && !scan.endsBefore(scan.near(chunk)) && chunk.rawBytes() <= Chunk.MAX_HEAP_BYTES
-          && !blocks.isCached(chunk.block())) {
-        reads.add(() -> index.read(Access.SEEK, 0));
+      if (chunk != null && !scan.endsBefore(scan.near(chunk)) && chunk.rawBytes() <= Chunk.MAX_HEAP_BYTES && !blocks.isCached(chunk.block())) {
+        reads.add(() -> {
+          try (Chunk first = index.read(Access.SEEK, 0)) {
+            return first.stepsTo(scan.start(), scan);
+          }
+        });
       }
     }
     prefetch(reads);

@@ -182,7 +182,7 @@ public final class Images {
       for (IndexEntry indexed = index.seek(SlotKey.MIN); indexed != null; indexed = index.next()) {
         BlockRef block = indexed.block();
         try (Chunk chunk = index.read(Access.VERIFY, BlockReader.MAX_GET_BYTES)) {
-          if (!packs.contains(block.getObject()) || chunk.key(0).compareTo(previous) < 0
+          if (!packs.contains(block.getObject()) || chunk.entry(0).key().compareTo(previous) < 0
               || !indexed.describes(chunk)) {
             throw Block.damaged(block.getObject(),
                 "the chunk at offset " + block.getOffset() + " does not match its index");

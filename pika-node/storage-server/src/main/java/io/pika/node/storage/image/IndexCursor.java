@@ -8,12 +8,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Walks the chunks of one layer in the direction of a scan, reading only index pages. One thread. */
 final class IndexCursor {
+  /** As a read-ahead: not even the rest of the chunk. */
+  static final long ONLY_NEEDED_BLOCKS = -1;
+
   private record Frame(IndexNode node, int steps) {}
 
   private final LayerReader layer;
   private final Scan scan;
   /** From the root to the current chunk. */
-  private final List<Frame> path = new ArrayList<>();
+  private final List<Frame> path = new ArrayList<>(3);
 
   IndexCursor(LayerReader layer, Scan scan) {
     this.layer = layer;
@@ -41,10 +44,11 @@ final class IndexCursor {
     return descend();
   }
 
-  Chunk read(Access access, long readAheadBytes) throws StorageException {
+  /** The caller closes the chunk. */
+  Chunk read(Access access, long readAheadBytes) {
     Frame leaf = path.getLast();
     return layer.chunk(leaf.node().get(leaf.steps(), scan),
-        leaf.node().readAhead(leaf.steps(), scan, readAheadBytes), access);
+        readAheadBytes == ONLY_NEEDED_BLOCKS ? null : leaf.node().readAhead(leaf.steps(), scan, readAheadBytes), access);
   }
 
   private void step() {
@@ -71,6 +75,9 @@ final class IndexCursor {
   }
 
   private int search(IndexNode node, SlotKey target) throws StorageException {
+    if (scan.isForward() && Keys.isNeverAmbiguous(target.key())) {
+      return node.fences().countBefore(target);
+    }
     int low = 0;
     for (int high = node.entries().size(); low < high;) {
       int middle = (low + high) >>> 1;

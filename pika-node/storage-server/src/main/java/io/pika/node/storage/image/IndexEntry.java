@@ -5,30 +5,36 @@ import io.pika.core.rpc.StorageProto.BlockRef;
 import io.pika.core.rpc.StorageProto.ChunkRef;
 import io.pika.core.rpc.StorageProto.IndexPageRef;
 import io.pika.core.rpc.StorageProto.RangeDeletes;
+import io.pika.node.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
 /** A chunk or a lower index page, in less memory than its message takes. The keys are bounds: see {@link Keys#mayBeCut}. */
 @SuppressWarnings("ArrayRecordComponent") // Entries are compared by their block.
 record IndexEntry(BlockRef block, int firstSlot, byte[] firstKey, int lastSlot, byte[] lastKey, long rawBytes,
-    byte[] filter, boolean hasTombstones, @Nullable RangeDeletes rangeDeletes) {
-  private static final int OBJECT_BYTES = 168;
+    byte[] filter, boolean hasTombstones, @Nullable RangeDeletes rangeDeletes, byte[] sections) {
+  private static final int OBJECT_BYTES = 192;
 
   static IndexEntry of(ChunkRef chunk, BlockRef block) {
     return new IndexEntry(block, chunk.getSlot(), chunk.getFirstKey().toByteArray(), chunk.getSlot(),
         chunk.getLastKey().toByteArray(), chunk.getRawBytes(), chunk.getFilter().toByteArray(),
-        chunk.getHasTombstones(), chunk.hasRangeDeletes() ? chunk.getRangeDeletes() : null);
+        chunk.getHasTombstones(), chunk.hasRangeDeletes() ? chunk.getRangeDeletes() : null, chunk.getSections().toByteArray());
   }
 
   static IndexEntry of(IndexPageRef page, BlockRef block) {
     return new IndexEntry(block, page.getSlot(), page.getFirstKey().toByteArray(), page.getLastSlot(),
-        page.getLastKey().toByteArray(), page.getRawBytes(), new byte[0], false, null);
+        page.getLastKey().toByteArray(), page.getRawBytes(), new byte[0], false, null, new byte[0]);
   }
 
   ChunkRef toChunkRef() {
     ChunkRef.Builder chunk = ChunkRef.newBuilder().setBlock(block).setSlot(firstSlot)
         .setFirstKey(ByteString.copyFrom(firstKey)).setLastKey(ByteString.copyFrom(lastKey))
-        .setRawBytes((int) rawBytes).setFilter(ByteString.copyFrom(filter)).setHasTombstones(hasTombstones);
+        .setRawBytes((int) rawBytes).setFilter(ByteString.copyFrom(filter)).setHasTombstones(hasTombstones).setSections(ByteString.copyFrom(sections));
     return (rangeDeletes == null ? chunk : chunk.setRangeDeletes(rangeDeletes)).build();
+  }
+
+  /** Whether it is a chunk of version 4. */
+  boolean hasSections() {
+    return sections.length > 0;
   }
 
   SlotKey first() {
@@ -64,19 +70,23 @@ record IndexEntry(BlockRef block, int firstSlot, byte[] firstKey, int lastSlot, 
             && Keys.compare(rangeDeletes.getFrom().asReadOnlyByteBuffer().slice(), to.key()) <= 0);
   }
 
-  /** Whether a chunk is sorted, lies within the bounds and matches the filter. */
-  boolean describes(Chunk chunk) {
+  /** Reads a whole chunk, and returns whether it is sorted, can be searched, lies within the bounds, and matches the filter and the size. */
+  boolean describes(Chunk chunk) throws StorageException {
+    long bytes = 0;
     for (int i = 0; i < chunk.size(); i++) {
-      SlotKey key = chunk.key(i);
-      if (!mayContain(key, BloomFilter.hash(key.key())) || (i > 0 && chunk.key(i - 1).compareTo(key) >= 0)) {
+      Entry entry = chunk.wholeEntry(i);
+      SlotKey key = entry.key();
+      if (!mayContain(key, BloomFilter.hash(key.key())) || (i > 0 && chunk.entry(i - 1).key().compareTo(key) >= 0)
+          || (hasSections() && chunk.stepsTo(key, Scan.ALL) != i)) {
         return false;
       }
+      bytes += entry.rawBytes();
     }
-    return !chunk.key(chunk.size() - 1).isAfter(last());
+    return bytes == rawBytes && !chunk.entry(chunk.size() - 1).key().isAfter(last());
   }
 
   int heapBytes() {
-    return OBJECT_BYTES + firstKey.length + lastKey.length + filter.length
+    return OBJECT_BYTES + firstKey.length + lastKey.length + filter.length + sections.length
         + (rangeDeletes == null ? 0 : OBJECT_BYTES + rangeDeletes.getSerializedSize());
   }
 }

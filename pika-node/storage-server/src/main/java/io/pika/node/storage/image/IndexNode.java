@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A decoded index page. The entries of a leaf are chunks. */
-record IndexNode(List<IndexEntry> entries, boolean isLeaf, int heapBytes) implements MemoryCache.Value {
+record IndexNode(List<IndexEntry> entries, Fences fences, boolean isLeaf, int heapBytes) implements MemoryCache.Value {
   static IndexNode of(IndexPage page) {
     List<IndexEntry> entries = new ArrayList<>(page.getChunksCount() + page.getPagesCount());
     int nameBytes = 0;
@@ -23,7 +23,7 @@ record IndexNode(List<IndexEntry> entries, boolean isLeaf, int heapBytes) implem
       nameBytes += child.getBlock().getObject().length();
       entries.add(IndexEntry.of(child, named(child.getBlock(), entries)));
     }
-    return new IndexNode(entries, page.getPagesCount() == 0,
+    return new IndexNode(entries, new Fences(entries), page.getPagesCount() == 0,
         nameBytes + entries.stream().mapToInt(IndexEntry::heapBytes).sum());
   }
 

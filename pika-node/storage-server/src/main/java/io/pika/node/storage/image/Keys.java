@@ -19,6 +19,27 @@ public final class Keys {
         : Byte.compareUnsigned(left.get(at), right.get(at));
   }
 
+  /** Like {@link #compare}, but 0 for any key that starts with the prefix. */
+  static int compareStart(ByteBuffer key, ByteBuffer prefix) {
+    int at = key.mismatch(prefix);
+    if (at < 0 || at == prefix.limit()) {
+      return 0;
+    }
+    return at == key.limit() ? -1 : Byte.compareUnsigned(key.get(at), prefix.get(at));
+  }
+
+  /** Eight bytes of a key, big-endian and padded with zeros. */
+  static long word(ByteBuffer key, int from) {
+    if (from + Long.BYTES <= key.limit()) {
+      return key.getLong(from);
+    }
+    long word = 0;
+    for (int at = from; at < from + Long.BYTES; at++) {
+      word = word << Byte.SIZE | (at < key.limit() ? Byte.toUnsignedLong(key.get(at)) : 0);
+    }
+    return word;
+  }
+
   static byte[] copy(ByteBuffer bytes) {
     byte[] copy = new byte[bytes.limit()];
     bytes.get(0, copy);
@@ -43,6 +64,11 @@ public final class Keys {
   /** Whether a key is certainly greater than the key behind a bound. */
   static boolean isAfter(ByteBuffer key, ByteBuffer bound) {
     return compare(key, bound) > 0 && !isAmbiguous(key, bound);
+  }
+
+  /** Whether every bound can tell its order to this key. */
+  static boolean isNeverAmbiguous(ByteBuffer key) {
+    return key.limit() < VERSION_1_BOUND_BYTES;
   }
 
   static boolean isElement(ByteBuffer key) {

@@ -11,21 +11,34 @@ import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.Access;
 import io.pika.node.storage.cache.BlockReader;
 import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.file.ReadMode;
 import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.Spool;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the index pages and chunks of one layer through the memory caches. One thread. */
 final class LayerReader {
   /** From about this size, a layer's index has pages below its root, whatever the size of its values. */
   private static final long LARGE_RAW_BYTES = 32 << 20;
 
+  /** Called before an index page is read. */
+  interface MissListener {
+    void beforeRead() throws StorageException;
+  }
+
   private final BlockStore blocks;
+  private final MissListener listener;
   private final BlockReader reader;
   private final Layer layer;
   private final Access indexAccess;
 
   LayerReader(BlockStore blocks, Layer layer, Access indexAccess) {
+    this(blocks, layer, indexAccess, () -> {});
+  }
+
+  LayerReader(BlockStore blocks, Layer layer, Access indexAccess, MissListener listener) {
+    this.listener = listener;
     this.blocks = blocks;
     this.reader = blocks.newReader();
     this.layer = layer;
@@ -51,33 +64,56 @@ final class LayerReader {
   }
 
   IndexNode page(BlockRef block, BlockReader.Range range) throws StorageException {
-    IndexNode cached = indexAccess == Access.VERIFY ? null : blocks.indexPages().find(block, IndexNode.class);
+    IndexNode cached = cachedPage(block);
+    if (cached == null) {
+      listener.beforeRead();
+      cached = cachedPage(block);
+    }
     if (cached != null) {
       return cached;
     }
-    return indexAccess.fillsCache()
+    if (!indexAccess.fillsCache()) {
+      return readPage(block, range);
+    }
+    return blocks.mode() == ReadMode.BLOCKING
         ? blocks.indexPages().load(block, IndexNode.class, () -> readPage(block, range))
-        : readPage(block, range);
+        : blocks.indexPages().add(block, readPage(block, range));
+  }
+
+  private @Nullable IndexNode cachedPage(BlockRef block) {
+    return indexAccess == Access.VERIFY ? null : blocks.indexPages().find(block, IndexNode.class);
   }
 
   private IndexNode readPage(BlockRef block, BlockReader.Range range) throws StorageException {
     return IndexNode.of(message(Block.INDEX, block, range, IndexPage.parser()));
   }
 
+  /** The first chunk that is not entirely before a key, or null. A hot path: a lookup does this in every layer. */
+  @Nullable
+  IndexEntry chunkFrom(SlotKey key) throws StorageException {
+    if (Keys.isNeverAmbiguous(key.key())) {
+      IndexNode root = root();
+      int at = root.fences().countBefore(key);
+      if (at == root.entries().size()) {
+        return null;
+      }
+      for (IndexNode node = root; at < node.entries().size(); at = node.fences().countBefore(key)) {
+        if (node.isLeaf()) {
+          return node.entries().get(at);
+        }
+        node = page(node.entries().get(at).block());
+      }
+    }
+    return new IndexCursor(this, Scan.ALL).seek(key);
+  }
+
   /** Whether the index pages above a key are in memory. A hint: it ignores that bounds may be cut. */
   boolean hasCachedPath(SlotKey key) {
     IndexNode node = blocks.indexPages().find(layer.getRoot(), IndexNode.class);
     while (node != null && !node.isLeaf()) {
-      int low = 0;
-      for (int high = node.entries().size(); low < high;) {
-        int middle = (low + high) >>> 1;
-        if (key.isAfter(node.entries().get(middle).last())) {
-          low = middle + 1;
-        } else {
-          high = middle;
-        }
-      }
-      if (low == node.entries().size()) {
+      int low = node.fences().countBefore(key);
+
+  if (low == node.entries().size()) {
         return true;
       }
       node = blocks.indexPages().find(node.entries().get(low).block(), IndexNode.class);
@@ -86,32 +122,13 @@ final class LayerReader {
   }
 
   /** Reads a chunk whose bound in the index is too short to steer a search. */
-  Chunk chunkForSearch(IndexEntry entry) throws StorageException {
+  Chunk chunkForSearch(IndexEntry entry) {
     return chunk(entry, BlockReader.Range.of(entry.block()), indexAccess);
   }
 
   /** The caller closes the chunk. */
-  Chunk chunk(IndexEntry entry, BlockReader.Range range, Access access) throws StorageException {
-    Chunk cached = access.fillsCache() ? blocks.chunks().find(entry.block(), Chunk.class) : null;
-    if (cached != null) {
-      blocks.countHit();
-      return cached;
-    }
-    return access.isHot() && entry.rawBytes() <= Chunk.MAX_HEAP_BYTES
-        ? blocks.chunks().load(entry.block(), Chunk.class, () -> readChunk(entry, range, access))
-        : readChunk(entry, range, access);
-  }
-
-  private Chunk readChunk(IndexEntry entry, BlockReader.Range range, Access access) throws StorageException {
-    Spool raw = blocks.newSpool();
-    try {
-      raw.expect(entry.rawBytes());
-      reader.read(Block.CHUNK, entry.block(), range, access, raw);
-      return Chunk.decode(entry, raw);
-    } catch (StorageException | RuntimeException e) {
-      raw.close();
-      throw e;
-    }
+  Chunk chunk(IndexEntry entry, BlockReader.@Nullable Range range, Access access) {
+    return new Chunk(blocks, reader, entry, range, access);
   }
 
   List<Pack> packs() throws StorageException {

@@ -2,6 +2,7 @@ package io.pika.node.storage.image;
 
 import static java.util.Objects.requireNonNull;
 
+import io.pika.core.rpc.StorageProto.BlockRef;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.Access;
 import java.util.Arrays;
@@ -16,16 +17,19 @@ final class LayerSource implements EntrySource {
   private final Scan scan;
   private final Access access;
   private final int maxReadAheadBytes;
+  private final boolean wantsValues;
   private long consumedBytes;
   private boolean started;
   private @Nullable IndexEntry indexed;
   private @Nullable SlotKey key;
-  /** These two are null until the current chunk is read. */
+  /** These two are null until the current chunk is read. The entry is cut until its value is asked for. */
   private @Nullable Chunk chunk;
   private @Nullable Entry entry;
   private int steps;
 
-  LayerSource(LayerReader layer, Scan scan, Access access, int maxReadAheadBytes) {
+  /** Entries have at least the first {@code maxValueBytes} of their values. */
+  LayerSource(LayerReader layer, Scan scan, Access access, int maxReadAheadBytes, int maxValueBytes) {
+    this.wantsValues = maxValueBytes > Section.HEAD_BYTES;
     this.index = new IndexCursor(layer, scan);
     this.scan = scan;
     this.access = access;
@@ -39,7 +43,8 @@ final class LayerSource implements EntrySource {
       return EntryKind.NONE;
     }
     if (key.compareTo(target) == 0) {
-      return entry().kind();
+      load();
+      return requireNonNull(entry).kind();
     }
     return deletedBehind() ? EntryKind.DELETE : EntryKind.NONE;
   }
@@ -54,7 +59,7 @@ final class LayerSource implements EntrySource {
       enter(index.seek(target));
     }
     if (isBehind(target)) {
-      moveTo(load().stepsTo(target, scan));
+      moveTo(open().stepsTo(target, scan));
     }
   }
 
@@ -93,16 +98,26 @@ final class LayerSource implements EntrySource {
   }
 
   private Chunk load() throws StorageException {
-    if (chunk == null) {
-      chunk = index.read(access == Access.SEEK && consumedBytes > 0 ? Access.SCAN : access,
-          Math.min(maxReadAheadBytes, READ_AHEAD_FACTOR * consumedBytes));
-      consumedBytes += requireNonNull(indexed).block().getLength();
+    Chunk opened = open();
+    if (entry == null) {
       moveTo(0);
+    }
+    return opened;
+  }
+
+  private Chunk open() {
+    if (chunk == null) {
+      BlockRef block = requireNonNull(indexed).block();
+      // The head of a large value is not worth its download.
+      boolean onlyKeyBlock = !wantsValues && block.getLength() > Chunk.MAX_HEAP_BYTES;
+      chunk = index.read(access == Access.SEEK && consumedBytes > 0 ? Access.SCAN : access,
+          onlyKeyBlock ? IndexCursor.ONLY_NEEDED_BLOCKS : Math.min(maxReadAheadBytes, READ_AHEAD_FACTOR * consumedBytes));
+      consumedBytes += block.getLength();
     }
     return chunk;
   }
 
-  private void moveTo(int step) {
+  private void moveTo(int step) throws StorageException {
     Chunk loaded = requireNonNull(chunk);
     steps = step;
     entry = loaded.entry(scan.index(step, loaded.size()));
@@ -137,7 +152,10 @@ final class LayerSource implements EntrySource {
 
   @Override
   public Entry entry() throws StorageException {
-    load();
+    Chunk loaded = load();
+    if (wantsValues && requireNonNull(entry).isCut()) {
+      entry = loaded.wholeEntry(scan.index(steps, loaded.size()));
+    }
     return requireNonNull(entry);
   }
 

@@ -6,7 +6,6 @@ import io.pika.core.rpc.StorageProto.Layer;
 import io.pika.core.rpc.StorageProto.Pack;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.BlockStore;
-import io.pika.node.storage.format.Spool;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -25,6 +24,8 @@ final class LayerWriter implements AutoCloseable {
   private final BlockStore blocks;
   private final PackWriter packs;
   private final IndexWriter index;
+  /** Decided once, although the feature level may rise meanwhile. */
+  private final boolean writesSections;
   private ChunkWriter chunk;
   private boolean hasTombstones;
 
@@ -32,13 +33,19 @@ final class LayerWriter implements AutoCloseable {
     this.blocks = blocks;
     packs = new PackWriter(blocks, reusable, names);
     index = new IndexWriter(packs);
-    chunk = new ChunkWriter(blocks.newSpool());
+    writesSections = blocks.writesSections();
+    chunk = newChunk();
+  }
+
+  private ChunkWriter newChunk() {
+    return new ChunkWriter(writesSections ? new SectionWriter(blocks, packs) : new ChunkContent.SingleBlock(blocks.newSpool(), packs));
   }
 
   /** Merges sources, newest first, and closes them. */
   void addAll(List<? extends EntrySource> sources, Tombstones tombstones, Cancellation cancellation)
       throws StorageException {
-    Predicate<IndexEntry> reusable = old -> old.rawBytes() >= MIN_REUSED_BYTES && packs.canReuse(old.block())
+    // A chunk of an earlier version is written again, which is how an image is converted.
+    Predicate<IndexEntry> reusable = old -> (old.hasSections() || !writesSections) && old.rawBytes() >= MIN_REUSED_BYTES && packs.canReuse(old.block())
         && (tombstones == Tombstones.KEEP || !old.hasTombstones());
     try (MergingIterator input = new MergingIterator(sources, Scan.ALL)) {
       for (long keys = 0; input.next(); keys++) {
@@ -80,11 +87,9 @@ final class LayerWriter implements AutoCloseable {
 
   private void endChunk() throws StorageException {
     if (chunk.size() > 0) {
-      index(chunk.finish(packs));
+      index(chunk.finish());
       chunk.close();
-      Spool next = blocks.newSpool();
-      next.expect(Chunk.TARGET_BYTES + Chunk.TARGET_BYTES / 8);
-      chunk = new ChunkWriter(next);
+      chunk = newChunk();
     }
   }
 

@@ -28,7 +28,7 @@ final class LiveBytes implements AutoCloseable {
     this.layer = new LayerReader(blocks, layer, Access.POINT);
     this.newer = newer.stream().map(each -> new LayerReader(blocks, each, Access.POINT))
         .map(each -> new Newer(new IndexCursor(each, Scan.ALL),
-            new LayerSource(each, Scan.ALL, Access.BULK, 0)))
+            new LayerSource(each, Scan.ALL, Access.BULK, 0, 0)))
         .toList();
   }
 
@@ -73,7 +73,7 @@ final class LiveBytes implements AutoCloseable {
     }
     if (loaded == null || !loadedBlock.equals(chunk.block())) {
       closeChunk();
-      loaded = layer.chunk(chunk, BlockReader.Range.of(chunk.block()), Access.BULK);
+      loaded = layer.chunk(chunk, chunk.rawBytes() > Chunk.MAX_HEAP_BYTES ? null : BlockReader.Range.of(chunk.block()), Access.BULK);
       loadedBlock = chunk.block();
     }
     Entry entry = loaded.entryAtByte(offset);

@@ -56,8 +56,14 @@ final class PackWriter implements AutoCloseable {
       open = Pack.newBuilder().setObject(names.get());
       packs.put(open.getObject(), open);
     }
-    BlockRef block = blocks.encode(type, raw, open.getObject(), content);
-    open.setBytes(content.size());
+    return append(type, raw);
+  }
+
+  /** Writes a block directly after the last one, however large the pack is. */
+  BlockRef append(Block type, ByteBuffer raw) throws StorageException {
+    Pack.Builder pack = requireNonNull(open);
+    BlockRef block = blocks.encode(type, raw, pack.getObject(), content);
+    pack.setBytes(content.size());
     use(block);
     return block;
   }

@@ -54,6 +54,11 @@ public final class StorageKeys implements KeySource {
   }
 
   @Override
+  public Optional<DataKey> ifKnown(KeyId id) {
+    return manager.ifKnown(id);
+  }
+
+  @Override
   public void adopt(int table, String keyring) throws StorageException {
     manager.adopt(table, objects.read(keyring));
   }

@@ -23,9 +23,16 @@ final class RecentManifests {
 
   /** A manifest whose image ends at or before the offset. */
   Manifest at(StoredTable table, long offset) throws StorageException {
+    Manifest found = ifKnown(table, offset);
+    return found != null ? found : lookUp(table, offset);
+  }
+
+  /** The same without I/O, or null. */
+  @Nullable
+  Manifest ifKnown(StoredTable table, long offset) {
     table.cachedManifest().ifPresent(newest -> add(newest, newest.getWalEnd()));
     Known found = floor(offset);
-    return found != null && offset <= found.usableUpTo() ? found.manifest() : lookUp(table, offset);
+    return found != null && offset <= found.usableUpTo() ? found.manifest() : null;
   }
 
   /** Also checks the manifest against the WAL. */

@@ -4,6 +4,9 @@ import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads.At;
 import io.pika.node.storage.TableReads.Direction;
+import io.pika.node.storage.WouldBlockException;
+import io.pika.node.storage.file.ReadMode;
+import io.pika.node.storage.image.BloomFilter;
 import io.pika.node.storage.image.ImageCursor;
 import io.pika.node.storage.image.ImageReader;
 import io.pika.node.storage.table.StoredTable;
@@ -18,18 +21,25 @@ final class SlotSnapshot implements AutoCloseable {
   private final StoredTable table;
   private final Manifest manifest;
   private final ImageReader image;
+  private final ReadMode mode;
   private final At at;
   private final List<TailSegment> segments;
   /** Newest first. */
   private final List<TailRun> runs = new ArrayList<>();
 
-  SlotSnapshot(StoredTable table, Manifest manifest, ImageReader image, At at, List<TailSegment> segments) {
+  SlotSnapshot(StoredTable table, Manifest manifest, ImageReader image, ReadMode mode, At at, List<TailSegment> segments) {
+    this.mode = mode;
     this.table = table;
     this.manifest = manifest;
     this.image = image;
     this.at = at;
     this.segments = segments;
-    segments.reversed().forEach(segment -> runs.addAll(segment.runs.reversed()));
+    for (int i = segments.size() - 1; i >= 0; i--) {
+      List<TailRun> ofSegment = segments.get(i).runs;
+      for (int run = ofSegment.size() - 1; run >= 0; run--) {
+        runs.add(ofSegment.get(run));
+      }
+    }
   }
 
   void get(ByteBuffer key, RowSink rows) throws StorageException {
@@ -37,7 +47,7 @@ final class SlotSnapshot implements AutoCloseable {
     if (changed == null) {
       try (ImageCursor found = image.find(at.slot(), key)) {
         if (found.next()) {
-          rows.add(key, found.value(), found.value().limit());
+          rows.add(key, found.value(), found.valueLength());
         } else {
           rows.addAbsent();
         }
@@ -57,8 +67,9 @@ final class SlotSnapshot implements AutoCloseable {
   }
 
   private @Nullable TailEntry newestChange(ByteBuffer key) {
+    int hash = runs.isEmpty() ? 0 : BloomFilter.hash(key);
     for (TailRun run : runs) {
-      TailEntry point = run.find(at, key);
+      TailEntry point = run.mayHavePoint(hash) ? run.find(at, key) : null;
       TailEntry range = run.covering(at, key);
       TailEntry newest = point != null && point.isNewerThan(range) ? point : range;
       if (newest != null) {
@@ -100,6 +111,9 @@ final class SlotSnapshot implements AutoCloseable {
     if (put.value().limit() >= Math.min(put.valueLength(), rows.maxValueBytes())) {
       rows.add(put.key(), put.value(), put.valueLength());
       return;
+    }
+    if (mode != ReadMode.BLOCKING) {
+      throw new WouldBlockException();
     }
     table.readRecords(manifest, put.recordOffset(), put.recordOffset() + put.recordBytes(),
         (offset, record) -> {

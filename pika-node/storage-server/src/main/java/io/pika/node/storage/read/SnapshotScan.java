@@ -37,7 +37,7 @@ final class SnapshotScan implements AutoCloseable {
         takeFromTail(rows);
       } else {
         ImageCursor stored = requireNonNull(image);
-        rows.add(stored.key(), stored.value(), stored.value().limit());
+        rows.add(stored.key(), stored.value(), stored.valueLength());
       }
       // Before the image moves, which could download a chunk that nobody reads.
       if (rows.isFull()) {

@@ -6,8 +6,10 @@ import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.core.rpc.StorageProto.SlotCheckpoint;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads.At;
+import io.pika.node.storage.WouldBlockException;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.cache.TableUsage;
+import io.pika.node.storage.file.ReadMode;
 import io.pika.node.storage.format.ChangeRows;
 import io.pika.node.storage.image.ImageReader;
 import io.pika.node.storage.table.RecordChain;
@@ -19,8 +21,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Answers the reads of one table, on its owner or on a follower. It writes nothing durable. Thread-safe and blocking. */
+/** Answers the reads of one table, on its owner or on a follower. It writes nothing durable. Thread-safe, and blocking unless a method says otherwise. */
 public final class TableReader implements AutoCloseable {
   private static final int MAX_ATTEMPTS = 3;
   private static final int PARALLEL_GETS = 8;
@@ -107,6 +110,52 @@ public final class TableReader implements AutoCloseable {
     });
   }
 
+  /**
+   * Like {@link #get}, but does not wait for the object store, the WAL, the manager or a disk. It runs {@code skip} in place of adding the
+   * row of a key that would. Errors count as that too, so that a blocking read explains them.
+   */
+  public void getReady(At at, List<ByteBuffer> keys, ReadMode mode, RowSink rows, Runnable skip) {
+    try (SlotSnapshot snapshot = openReady(at, mode, rows)) {
+      for (ByteBuffer key : keys) {
+        if (snapshot == null || rows.isFull() || !tryGet(snapshot, key, rows)) {
+          skip.run();
+        }
+      }
+    }
+  }
+
+  private static boolean tryGet(SlotSnapshot snapshot, ByteBuffer key, RowSink rows) {
+    try {
+      snapshot.get(key, rows);
+      return true;
+    } catch (WouldBlockException | StorageException notReady) {
+      return false;
+    }
+  }
+
+  /** Like {@link #scan}, but ends where it would have to wait. It may then have added no row. */
+  public boolean scanReady(At at, KeyRange range, RowSink rows) {
+    try (SlotSnapshot snapshot = openReady(at, ReadMode.IMMEDIATE, rows)) {
+      if (snapshot == null) {
+        return false;
+      }
+      try (SnapshotScan scan = new SnapshotScan(snapshot, range)) {
+        return scan.run(rows);
+      }
+    } catch (WouldBlockException | StorageException notReady) {
+      return false;
+    }
+  }
+
+  private @Nullable SlotSnapshot openReady(At at, ReadMode mode, RowSink rows) {
+    StoredTable stored = table.get();
+    Manifest manifest = manifests.ifKnown(stored, at.walOffset());
+    List<TailSegment> segments = manifest == null ? null : tail.tryAcquire(manifest, at.walOffset());
+    return manifest == null || segments == null
+        ? null
+        : new SlotSnapshot(stored, manifest, new ImageReader(blocks.reading(mode), manifest.getImage()).wanting(rows.maxValueBytes()), mode, at, segments);
+  }
+
   /** Adds one row whose value is the next uploaded records. */
   public void log(long offset, RowSink rows) throws StorageException {
     table.get().readDelta(offset, (_, records) -> rows.add(ByteBuffer.allocate(0), records, records.limit()));
@@ -122,7 +171,7 @@ public final class TableReader implements AutoCloseable {
     boolean followsLog = at.walOffset() - warmedOffset.getAndSet(at.walOffset()) <= MAX_FOLLOWED_BYTES;
     withManifest(at.walOffset(), manifest -> {
       try (SlotSnapshot snapshot = open(manifest,
-          followsLog ? at : new At(at.slot(), manifest.getImage().getWalEnd()))) {
+          followsLog ? at : new At(at.slot(), manifest.getImage().getWalEnd()), Integer.MAX_VALUE)) {
         for (ByteBuffer key : keys) {
           snapshot.prefetch(key);
         }
@@ -144,7 +193,7 @@ public final class TableReader implements AutoCloseable {
   /** A failure after the first row only ends the reply. The client meets it again if it needs the next row. */
   private boolean readRows(At at, RowSink rows, RowRead read) throws StorageException {
     return withManifest(at.walOffset(), manifest -> {
-      try (SlotSnapshot snapshot = open(manifest, at)) {
+      try (SlotSnapshot snapshot = open(manifest, at, rows.maxValueBytes())) {
         return read.run(snapshot);
       } catch (StorageException e) {
         if (rows.isEmpty()) {
@@ -155,8 +204,8 @@ public final class TableReader implements AutoCloseable {
     });
   }
 
-  private SlotSnapshot open(Manifest manifest, At at) throws StorageException {
-    return new SlotSnapshot(table.get(), manifest, new ImageReader(blocks, manifest.getImage()), at,
+  private SlotSnapshot open(Manifest manifest, At at, int maxValueBytes) throws StorageException {
+    return new SlotSnapshot(table.get(), manifest, new ImageReader(blocks, manifest.getImage()).wanting(maxValueBytes), ReadMode.BLOCKING, at,
         tail.acquire(table.get(), manifest, at.walOffset()));
   }
 

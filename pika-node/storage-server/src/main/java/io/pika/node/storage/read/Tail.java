@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The indexed parts of a table's log. Committed records never change, so a segment serves every manifest and offset, whether its records
@@ -42,10 +43,9 @@ final class Tail {
   /** The segments from a manifest's image up to an offset, oldest first. The caller releases each. */
   List<TailSegment> acquire(StoredTable table, Manifest manifest, long to) throws StorageException {
     long from = manifest.getImage().getWalEnd();
-    synchronized (this) {
-      if (firstGap(from) >= to) {
-        return retain(from, to);
-      }
+    List<TailSegment> indexed = tryAcquire(manifest, to);
+    if (indexed != null) {
+      return indexed;
     }
     lock();
     try {
@@ -56,6 +56,12 @@ final class Tail {
     } finally {
       indexing.unlock();
     }
+  }
+
+  /** The same if they are indexed already, and otherwise null. */
+  synchronized @Nullable List<TailSegment> tryAcquire(Manifest manifest, long to) {
+    long from = manifest.getImage().getWalEnd();
+    return firstGap(from) >= to ? retain(from, to) : null;
   }
 
   private void lock() throws StorageException {
@@ -107,9 +113,10 @@ final class Tail {
     List<TailSegment> merged = smallSegmentsBefore(offset, offset + records.remaining());
     TailSegment built = new SegmentBuilder(blocks, budget).build(merged, offset, records);
     synchronized (this) {
-      merged.forEach(this::remove);
+      merged.forEach(segment -> segments.remove(segment.start));
       segments.put(built.start, built);
     }
+    merged.forEach(TailSegment::release);
   }
 
   private synchronized List<TailSegment> smallSegmentsBefore(long offset, long end) {
@@ -124,11 +131,6 @@ final class Tail {
       start = segment.start;
     }
     return small;
-  }
-
-  private synchronized void remove(TailSegment segment) {
-    segments.remove(segment.start);
-    segment.release();
   }
 
   synchronized boolean isEmpty() { return segments.isEmpty(); }
@@ -147,13 +149,19 @@ final class Tail {
     removeIf(segment -> true);
   }
 
-  /** Does nothing while records are being indexed. */
-  private synchronized void removeIf(Predicate<TailSegment> unused) {
+  /** Does nothing while records are being indexed. Files are closed outside the monitor, which event loops need. */
+  private void removeIf(Predicate<TailSegment> unused) {
     if (indexing.tryLock()) {
       try {
-        List.copyOf(segments.values()).stream().filter(unused).forEach(this::remove);
+        List<TailSegment> removed;
+        synchronized (this) {
+          removed = segments.values().stream().filter(unused).toList();
+          removed.forEach(segment -> segments.remove(segment.start));
+        }
+        removed.forEach(TailSegment::release);
       } finally {
-        indexing.unlock();
+
+  indexing.unlock();
       }
     }
   }

@@ -3,6 +3,7 @@ package io.pika.node.storage.read;
 import io.pika.node.storage.TableReads.At;
 import io.pika.node.storage.TableReads.Direction;
 import io.pika.node.storage.format.Spool;
+import io.pika.node.storage.image.BloomFilter;
 import io.pika.node.storage.image.Keys;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -24,9 +25,13 @@ final class TailRun implements AutoCloseable {
   /** By root: the range in its subtree that ends last. */
   private final int[] farthest;
 
+  /** Of the points, so that a lookup searches only the runs that have its key. */
+  private final byte[] filter;
+
   /** Sorts both lists and copies them to the spool, which it then owns. */
   TailRun(Spool spool, List<TailEntry> pointEntries, List<TailEntry> rangeEntries) {
     this.spool = spool;
+    filter = BloomFilter.build(pointEntries.stream().mapToInt(entry -> BloomFilter.hash(entry.key())).toArray());
     points = write(spool, pointEntries);
     ranges = write(spool, rangeEntries);
     entries = spool.content();
@@ -79,6 +84,11 @@ final class TailRun implements AutoCloseable {
 
   private TailEntry range(int index) {
     return TailEntry.read(entries, ranges[index]);
+  }
+
+  /** Takes the key's {@link BloomFilter#hash}. */
+  boolean mayHavePoint(int hash) {
+    return BloomFilter.mayContain(filter, hash);
   }
 
   /** The newest put or point delete of a key before the offset. */

@@ -13,10 +13,10 @@ import io.pika.node.storage.read.TailBudget;
 import io.pika.node.storage.table.StoredTable;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +60,8 @@ final class OpenTables {
   private final StoredTable.Context context;
   private final TailBudget budget;
   private final Rotation used;
-  private final Map<Integer, Handle> open = new HashMap<>();
+  /** Changed under the monitor. */
+  private final Map<Integer, Handle> open = new ConcurrentHashMap<>();
   /** From before a recovery of their WAL group, so their tails may hold lost records. Closed after their last read. */
   private final List<Handle> outdated = new ArrayList<>();
 
@@ -95,6 +96,18 @@ final class OpenTables {
     handle.users++;
     handle.idleSweeps = 0;
     return handle;
+  }
+
+  /** The reader that {@link #acquire} would give if it is open and current, or null. It takes no lock, and may be used only for reads that do not wait. */
+  @Nullable
+  TableReader find(int id, int minWalRecovery) {
+    Handle handle = open.get(id);
+    Table table = handle == null ? null : readable(id);
+    if (handle == null || table == null || handle.walRecovery < minWalRecovery
+        || handle.walRecovery != WalGroup.Recovery.of(options.topology().config(), table).number()) {
+      return null;
+    }
+    return requireNonNull(handle.stored.get()).storage().equals(requireNonNull(table.serverless()).storage()) ? handle.reader : null;
   }
 
   /** A branch that is still being created has no manifest yet, and would look empty. */

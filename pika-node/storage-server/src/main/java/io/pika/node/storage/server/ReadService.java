@@ -23,10 +23,13 @@ import io.pika.core.topology.Topology;
 import io.pika.node.fairness.FairExecutor;
 import io.pika.node.fairness.Share;
 import io.pika.node.log.RecordView;
+import io.pika.node.storage.LocalStorage;
 import io.pika.node.storage.StorageException;
+import io.pika.node.storage.TableReads;
 import io.pika.node.storage.TableReads.At;
 import io.pika.node.storage.TableReads.Direction;
 import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.file.ReadMode;
 import io.pika.node.storage.format.ChangeRows;
 import io.pika.node.storage.format.Spool;
 import io.pika.node.storage.read.KeyRange;
@@ -58,10 +61,13 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
   private static final Duration DAMAGE_REPORT = Duration.ofSeconds(10);
   private static final int THREADS = 32;
   private static final int MAX_QUEUED = 1024;
+  private static final int MAX_READY_KEYS = 1024;
+  private static final int MAX_READY_BYTES = 1 << 20;
   private static final ByteBuffer NO_KEY = ByteBuffer.allocate(0);
 
   private final TableScheduler owned;
   private final OpenTables tables;
+  private final DirectReads direct;
   private final BlockStore blocks;
   private final Topology topology;
   private final ExecutorService threads = Pools.elastic("storage-read", Integer.MAX_VALUE);
@@ -78,11 +84,16 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
     this.owned = owned;
     topology = options.topology();
     tables = new OpenTables(options, context);
+    direct = new DirectReads(tables);
     blocks = context.blocks();
   }
 
   long count() {
-    return reads.sum();
+    return reads.sum() + direct.count();
+  }
+
+  LocalStorage direct() {
+    return direct;
   }
 
   void start() {
@@ -238,11 +249,24 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
       return;
     }
     try (OpenTables.Handle table = tables.acquire(header.getTable(), header.getWalRecovery())) {
+      if (header.getOperation() == ReadOperation.READ_GET && header.getOnlyReady()) {
+        addReady(table.reader, header, keys, rows);
+        read.finish(rows.finish(ReadEnd.newBuilder().setComplete(true).setCached(true)));
+        return;
+      }
       long misses = table.reader.misses();
       boolean complete = executeAndReport(table, header, keys, rows);
       boolean cached = table.reader.misses() == misses;
       read.finish(rows.finish(ReadEnd.newBuilder().setComplete(complete).setCached(cached)));
       warmIndex(table, header, cached);
+    }
+  }
+
+  private static void addReady(TableReader reader, ReadHeader header, List<ByteBuffer> keys, RowEncoder out) throws StorageException {
+    RowList found = RowList.forGet(new TableReads.Limits(MAX_READY_KEYS, Math.min(header.getEnoughBytes(), MAX_READY_BYTES), header.getMaxValueBytes()));
+    reader.getReady(new At(header.getSlot(), header.getWalOffset()), keys.subList(0, Math.min(keys.size(), MAX_READY_KEYS)), ReadMode.BATCHED, found, found::skip);
+    for (TableReads.Row row : found.rows) {
+      out.add(row);
     }
   }
 
@@ -346,6 +370,8 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
   public void bindTo(MeterRegistry registry) {
     FunctionCounter.builder("pika_storage_reads", reads, LongAdder::sum)
         .description("Attaches, batches of gets and pages of scans").register(registry);
+    FunctionCounter.builder("pika_storage_direct_reads", direct, DirectReads::count)
+        .description("Lookups and pages of scans that a standalone server's commands made on their own thread").register(registry);
     FunctionCounter.builder("pika_storage_read_errors", errors, LongAdder::sum)
         .description("Reads that failed or were refused").register(registry);
     FunctionCounter.builder("pika_storage_read_seconds", readNanos, nanos -> nanos.sum() / 1e9)

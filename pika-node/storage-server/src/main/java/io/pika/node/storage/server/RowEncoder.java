@@ -6,9 +6,11 @@ import io.pika.core.rpc.ReadsProto.ReadHeader;
 import io.pika.core.rpc.ReadsProto.ReadOperation;
 import io.pika.core.rpc.ReadsProto.ReadReply;
 import io.pika.node.storage.StorageException;
+import io.pika.node.storage.TableReads;
 import io.pika.node.storage.read.RowSink;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Writes rows in the encoding of reads.proto, and enforces the limits of a read. */
 final class RowEncoder implements RowSink {
@@ -50,6 +52,18 @@ final class RowEncoder implements RowSink {
   public void addAbsent() throws StorageException {
     rows++;
     writeInt(-1);
+  }
+
+  /** Adds the result of a get. */
+  void add(TableReads.@Nullable Row row) throws StorageException {
+    if (row == null) {
+      addAbsent();
+    } else if (row.isReady()) {
+      add(ByteBuffer.wrap(row.key()), ByteBuffer.wrap(row.value()), row.valueLength());
+    } else {
+      rows++;
+      writeInt(row.valueLength());
+    }
   }
 
   @Override

@@ -18,9 +18,11 @@ import io.pika.node.objectstore.GuardedObjectStore;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.objectstore.StoreHealth;
 import io.pika.node.service.Role;
+import io.pika.node.storage.LocalStorage;
 import io.pika.node.storage.StorageMeter;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.cache.DiskCache;
+import io.pika.node.storage.file.OpenFiles;
 import io.pika.node.storage.table.HistoryLimit;
 import io.pika.node.storage.table.ManifestCache;
 import io.pika.node.storage.table.StoredTable;
@@ -35,6 +37,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The storage role: moves the committed log of its tables into the object store, and serves the reads of compute nodes. It keeps
@@ -52,18 +55,19 @@ public final class StorageServer implements Role {
    * @param directory for the cache and temporary files; may be deleted at any time
    * @param wal the client of a WAL group; must not block
    * @param objects closed with the server
+   * @param storeDirectory the store's directory if its files are to be read in place; null if reads go through the disk cache
    */
   public record Options(int self, String clusterId, Path directory, Topology topology, IntFunction<Wal> wal,
       ObjectStore objects,
       UploadIntervals uploadIntervals, long cacheBytes, KeySource keys, HistoryLimit historyLimit,
-      DiskCache.Placement placement) {
+      DiskCache.Placement placement, @Nullable Path storeDirectory) {
     /** With a store on another disk. */
     public Options(int self, String clusterId, Path directory, Topology topology, IntFunction<Wal> wal,
         ObjectStore objects, UploadIntervals uploadIntervals, long cacheBytes, KeySource keys,
         HistoryLimit historyLimit) {
       this(self, clusterId, directory, topology, wal, objects, uploadIntervals, cacheBytes, keys,
           historyLimit,
-          DiskCache.Placement.APART);
+          DiskCache.Placement.APART, null);
     }
 
     /** With one interval for all sizes. */
@@ -85,6 +89,8 @@ public final class StorageServer implements Role {
 
   private final Topology topology;
   private final MeteredObjectStore objects;
+  private final OpenFiles cacheFiles;
+  private final @Nullable OpenFiles storeFiles;
   private final DiskCache cache;
   private final StoreProbe probe;
   private final ExecutorService probing = Pools.create("storage-probe", 1, 1);
@@ -106,11 +112,13 @@ public final class StorageServer implements Role {
     }
     probe = new StoreProbe(objects, listings, probePrefix, failures,
         options.objects() instanceof GuardedObjectStore shared ? shared.health() : new StoreHealth());
-    cache = new DiskCache(options.directory(), options.cacheBytes(), options.placement(),
+    cacheFiles = OpenFiles.in(options.directory());
+    storeFiles = options.storeDirectory() == null ? null : OpenFiles.in(options.storeDirectory());
+    cache = new DiskCache(cacheFiles, options.cacheBytes(), options.placement(),
         () -> FreeSpace.of(options.directory()));
     var context = new StoredTable.Context(options.clusterId(),
         new BlockStore(objects, cache, Math.min(options.cacheBytes(), Runtime.getRuntime().maxMemory() / 6),
-            prefetch).withKeys(options.keys())
+            prefetch, storeFiles).withKeys(options.keys()).atLevel(() -> options.topology().config().featureLevel())
             .replicaWhile(() -> options.topology().config().role().kind() == RegionRole.Kind.STANDBY),
         new ManifestCache(), admission);
     tables = new TableScheduler(options, context, probe, meter);
@@ -155,6 +163,11 @@ public final class StorageServer implements Role {
   /** Reads of compute nodes since the start. */
   public long readCount() {
     return reads.count();
+  }
+
+  /** For a compute node in this process. */
+  public LocalStorage direct() {
+    return reads.direct();
   }
 
   public HistoryService history() {
@@ -227,6 +240,14 @@ public final class StorageServer implements Role {
         .description("Reads served by the disk cache").register(registry);
     FunctionCounter.builder("pika_storage_cache_misses", cache, DiskCache::misses)
         .description("Reads that went to the object store").register(registry);
+    FunctionCounter.builder("pika_storage_file_read_bytes", this, server -> server.files().mapToLong(OpenFiles::readBytes).sum())
+        .description("Bytes read from the disk cache, and in place from a directory store").register(registry);
+    Gauge.builder("pika_storage_open_files", () -> files().mapToInt(OpenFiles::count).sum())
+        .description("Files of the disk cache and of a directory store that are kept open").register(registry);
+  }
+
+  private Stream<OpenFiles> files() {
+    return Stream.concat(Stream.of(cacheFiles), Stream.ofNullable(storeFiles));
   }
 
   @Override
@@ -235,6 +256,7 @@ public final class StorageServer implements Role {
     reads.close();
     Pools.stop(prefetch);
     tables.close();
+    files().forEach(OpenFiles::close);
     objects.close();
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.disk.FreeSpace;
 import io.pika.node.objectstore.ObjectStores;
+import io.pika.node.storage.file.OpenFiles;
 import io.pika.node.storage.format.Spool;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ final class DiskCacheSpaceTest {
   private long freeBytes = 1L << 40;
 
   private DiskCache cache(DiskCache.Placement placement) {
-    return new DiskCache(directory, 1 << 30, placement, () -> freeBytes);
+    return new DiskCache(OpenFiles.keepingNone(directory), 1 << 30, placement, () -> freeBytes);
   }
 
   private static void write(DiskCache cache, String object) {

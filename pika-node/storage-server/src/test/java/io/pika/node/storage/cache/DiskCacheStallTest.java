@@ -2,6 +2,7 @@ package io.pika.node.storage.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.node.storage.file.ReadMode;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ final class DiskCacheStallTest {
       assertThat(deleting.get(1, TimeUnit.MINUTES)).exists();
       assertThat(CompletableFuture.supplyAsync(cache::usedBytes).get(1, TimeUnit.MINUTES))
           .isEqualTo(cause.equals("cache full") ? 2 * BYTES : BYTES);
-      assertThat(cache.read("kept", 0, BYTES, Access.POINT)).hasSize(BYTES);
+      assertThat(cache.read("kept", 0, BYTES, Access.POINT, ReadMode.BLOCKING)).hasSize(BYTES);
     } finally {
       resumed.complete(true);
       evicting.join();
