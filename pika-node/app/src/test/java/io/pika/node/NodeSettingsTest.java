@@ -88,6 +88,7 @@ class NodeSettingsTest {
       history-ratio: 10
       history-allowance: 1gb
       storage-cache: 2gb
+      cache-directory-store: auto
       compute-cache: 1gb
       wal-table-limit: 256mb
       wake-timeout: 30s

@@ -122,6 +122,10 @@ class S3IT {
     // The first table starts what all tables share.
     useAndSuspend("first");
     stopIdleComputeNodes();
+    // Files that are still open for the first table would hide as many that later tables leak.
+    Awaitility.await("idle cache files are closed").atMost(ServerlessCluster.TIMEOUT)
+        .until(() -> storage.says("/metrics").lines()
+            .anyMatch(line -> line.matches("pika_storage_open_files\\S* 0(\\.0)?")));
     List<Member> servers = List.of(storage, cluster.gateway());
     List<Footprint> before = servers.stream().map(Footprint::of).toList();
 

@@ -33,7 +33,12 @@ class EncryptionIT {
   private static final int WRONG_SETTINGS = 2;
 
   @TempDir static Path directory;
-  @RegisterExtension static final TenantCluster ORIGINAL = new TenantCluster(EncryptionIT::prepare);
+  @RegisterExtension static final TenantCluster ORIGINAL = new TenantCluster(() -> {
+    ServerlessCluster cluster = prepare();
+    // Its disk cache is searched for plaintext. The recovered cluster reads the directory in place.
+    cluster.gateway().set("cache-directory-store", "always");
+    return cluster;
+  });
   @RegisterExtension static final TenantCluster RECOVERED = new TenantCluster(() -> {
     ServerlessCluster cluster = prepare();
     cluster.processes().manager().set("master-key-file", keyFile().toString());
