@@ -17,6 +17,7 @@
 #raft-port: 28221                                # wal: traffic between WAL servers, on peer-bind
 #wal-table-limit: 256mb                          # wal: a table's log that may wait for upload
 #storage-cache: 2gb                              # storage: local disk for hot data and temporary files
+#cache-directory-store: auto                     # storage: auto caches only a directory on a network file system
 #compute-cache: 1gb                              # compute: cache of the data read from storage servers
 #unit-millicores: 250                            # compute: CPU time of one capacity unit
 #unit-cache: 64mb                                # compute: page cache of one capacity unit

@@ -10,6 +10,8 @@ dir: data/storage
 # The same store for all storage servers: s3://bucket/prefix, or a directory that they share.
 # S3 credentials come from the standard AWS chain (environment, profile, instance role), never from this file.
 object-store: data/objects
+# With a directory: auto reads it in place, unless it is on a network file system. always and never override that.
+#cache-directory-store: auto
 # With s3://: the URL of an S3-compatible server such as MinIO, and the bucket's region.
 #s3-endpoint: ""
 #s3-region: ""
