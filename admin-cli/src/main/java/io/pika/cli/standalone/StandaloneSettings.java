@@ -122,7 +122,8 @@ public final class StandaloneSettings {
     // Half of the gateway's default, because both hold large replies on the same heap.
     long tenantBytes = NodeMemory.planned(given.get(NodeMemory.SETTING)).directBytes() / 4;
     return load(NodeSettings.SPEC,
-        Map.of("compute-cache", given.get(NodeMemory.SETTING), "compute-rehearsal", "0s", "maxmemory-clients", tenantBytes),
+        Map.of("compute-cache", given.get(NodeMemory.SETTING), "compute-rehearsal", "0s", "maxmemory-clients",
+            tenantBytes),
         name -> !OF_GATEWAY.matcher(name).matches(),
         Map.of("name", member.name(), "roles", "compute", "dir", dir.data(member), "port", 0, "peer-port",
             ports.peer(1),

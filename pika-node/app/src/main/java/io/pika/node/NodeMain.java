@@ -436,7 +436,11 @@ public final class NodeMain implements AutoCloseable {
       throws StartException {
     try {
       long cacheBytes = settings.get(NodeSettings.COMPUTE_CACHE);
-      Store store = Store.openRemote(directory, colocation.rpc().isInProcess() ? StoreOptions.forStandalone(memory, cacheBytes) : StoreOptions.forCompute(memory, cacheBytes), clock);
+      Store store = Store.openRemote(directory,
+          colocation.rpc().isInProcess()
+              ? StoreOptions.forStandalone(memory, cacheBytes)
+              : StoreOptions.forCompute(memory, cacheBytes),
+          clock);
       // The WAL service makes its writes durable, and the store is never opened again.
       opened.push(store::abandon);
       return store;

@@ -308,7 +308,8 @@ final class Roles implements AutoCloseable {
     path.commits().refuseWritesWhile(colocation.wal()::isDiskFull);
     // Shorter than the gateway's timeout, so that the client gets the error that names the cause.
     ReadClient storage = new ReadClient(node.topology(), channels,
-        settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(3).dividedBy(5), TimeoutClock.system(), colocation::storage);
+        settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(3).dividedBy(5), TimeoutClock.system(),
+        colocation::storage);
     ManagerKeys keys = new ManagerKeys(node.topology(), node.control().keys());
     keys.forgetLeavingTenants();
     EncryptingWal.warmUp(keys);
@@ -370,7 +371,8 @@ final class Roles implements AutoCloseable {
       GuardedObjectStore store = guard(node, objects, new UploadWitness(node.topology(), wal::group));
       store.health().onFirstCheck(node.control()::heartbeatNow);
       storeBlocker = () -> store.health().readinessBlocker(node.topology());
-      StorageServer server = StorageServer.start(new StorageServer.Options(self.nodeId(), self.clusterId(), directory.resolve("storage"),
+      StorageServer server = StorageServer
+          .start(new StorageServer.Options(self.nodeId(), self.clusterId(), directory.resolve("storage"),
               node.topology(), wal.readingFrom(members)::group, store,
               uploadIntervals(),
               settings.get(NodeSettings.STORAGE_CACHE), storageKeys(node, store),

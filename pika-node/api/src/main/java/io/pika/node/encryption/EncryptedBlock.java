@@ -37,7 +37,7 @@ public final class EncryptedBlock {
   }
 
   /** Appends the block inside one that {@link Block#isEncrypted}. */
-  public static void decrypt(ByteBuffer stored, KeySource keys, String object, long offset, Spool out)
+  public static void decrypt(ByteBuffer stored, DecryptionKeys keys, String object, long offset, Spool out)
       throws StorageException {
     ByteBuffer message = stored.slice(Block.HEADER_BYTES,
         stored.limit() - Block.HEADER_BYTES - Block.TRAILER_BYTES);

@@ -9,8 +9,10 @@ public interface LocalStorage {
    *
    * @param minWalRecovery the last recovery of the table's WAL group that the caller knows
    */
-  TableReads.@Nullable Row get(int table, int minWalRecovery, TableReads.At at, byte[] key, int maxValueBytes);
+  TableReads.@Nullable Row get(int table, int minWalRecovery, TableReads.At at, byte[] key,
+      int maxValueBytes);
 
   /** Null if not even the first row is ready. */
-  TableReads.@Nullable Page scan(int table, int minWalRecovery, TableReads.At at, TableReads.Range range, TableReads.Limits limits);
+  TableReads.@Nullable Page scan(int table, int minWalRecovery, TableReads.At at, TableReads.Range range,
+      TableReads.Limits limits);
 }

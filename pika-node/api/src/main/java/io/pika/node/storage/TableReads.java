@@ -75,7 +75,9 @@ public interface TableReads extends AutoCloseable {
   Page scan(At at, Range range, Limits limits) throws StorageException;
 
   /** Whether the storage server is in this process, so that {@link #getNow} and {@link #scanNow} can succeed. */
-  default boolean isLocal() { return false; }
+  default boolean isLocal() {
+    return false;
+  }
 
   /** Never blocks. A row that may lack its key, null for an absent key, or {@link Row#NOT_READY}. */
   default @Nullable Row getNow(At at, byte[] key, int maxValueBytes) {

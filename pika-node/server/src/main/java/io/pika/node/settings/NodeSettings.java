@@ -231,12 +231,14 @@ public final class NodeSettings {
   public static final Setting<Long> STORAGE_CACHE = Setting.bytes("storage-cache", "2gb",
       "Role storage: local disk space for cached blocks, the index of recent writes, and temporary files.")
       .between("1mb", "1024gb").since("0.2");
-  public static final Setting<DirectoryCaching> CACHE_DIRECTORY_STORE = Setting.choice("cache-directory-store", DirectoryCaching.AUTO,
+  public static final Setting<DirectoryCaching> CACHE_DIRECTORY_STORE = Setting.choice(
+      "cache-directory-store", DirectoryCaching.AUTO,
       "Role storage: whether the objects of a directory store are copied to the disk cache, or read in place. auto copies them only from a"
           + " network file system.")
       .since("0.4");
   public static final Setting<Long> COMPUTE_CACHE = Setting.bytes("compute-cache", "1gb",
-      "Role compute: memory for the read caches, at most what the memory setting leaves for them.")
+      "Role compute: memory for the read caches, at most what the memory setting leaves for them. A standalone server"
+          + " defaults to all of that.")
       .between("64kb", "1024gb").since("0.2");
   public static final Setting<Duration> COMPUTE_REHEARSAL = Setting.duration("compute-rehearsal", "10s",
       "Role compute: how long a process in the pool runs a sample workload, so that its first table finds compiled code. It"

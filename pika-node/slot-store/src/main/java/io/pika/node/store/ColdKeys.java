@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import io.pika.node.store.api.StoreException;
 import io.pika.node.store.cache.RowCache;
 import io.pika.node.store.cache.RowCacheSegment;
 import io.pika.node.store.cache.SlotRowCache;
@@ -9,8 +10,15 @@ import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.slot.SlotState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +74,16 @@ public final class ColdKeys {
         && (keys * store.engine().usualReadNanos() >= LONG_NANOS || keys > 0 && store.engine().mayStall());
   }
 
+  /** Whether they are on a storage server, and all of one {@link #table}. */
+  public boolean areRemote() {
+    return WorkingSet.isNeeded(store);
+  }
+
+  /** Of the first key. */
+  public int table() {
+    return keys.getFirst().slot.table();
+  }
+
   /** Whether a single one usually takes that long. */
   static boolean isSlow(EngineReader engine) {
     return engine.usualReadNanos() >= LONG_NANOS && !(engine instanceof RemoteReader);
@@ -105,7 +123,7 @@ public final class ColdKeys {
     for (int i = 0; i < values.size(); i++) {
       Key each = keys.get(i);
       byte[] entry = values.get(i);
-      if (entry != null && !each.names.isEmpty() && Layout.hasSeparateRows(entry)) {
+      if (entry != null && entry.length > 0 && !each.names.isEmpty() && Layout.hasSeparateRows(entry)) {
         long collection = Layout.collectionOf(entry);
         each.names.forEach(name -> elements.add(each.element(collection, name)));
       }
@@ -117,7 +135,33 @@ public final class ColdKeys {
     return new Found(wanted, values);
   }
 
+  /** One request for each slot. */
+  private static List<byte @Nullable []> readRemote(RemoteReader remote, List<Key> wanted) {
+    List<byte @Nullable []> values = new ArrayList<>(
+        Collections.nCopies(wanted.size(), RemoteReader.NOT_READY));
+    Map<SlotState, List<Integer>> bySlot = IntStream.range(0, wanted.size()).boxed()
+        .collect(Collectors.groupingBy(at -> wanted.get(at).slot));
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Executor requests = bySlot.size() == 1 ? Runnable::run : threads;
+      bySlot.forEach((slot, places) -> requests.execute(() -> {
+        boolean whole = places.stream().anyMatch(at -> wanted.get(at).whole);
+        try {
+          List<byte @Nullable []> read = remote.fetchReady(
+              places.stream().map(at -> Layout.key(slot.prefix(), wanted.get(at).key.bytes())).toList(),
+              MOST_BYTES / bySlot.size(), whole ? RowCacheSegment.MOST_ENTRY_BYTES : Layout.HEAD_BYTES);
+          IntStream.range(0, places.size()).forEach(i -> values.set(places.get(i), read.get(i)));
+        } catch (StoreException _) {
+          // Each command fetches its own keys next, and reports the error.
+        }
+      }));
+    }
+    return values;
+  }
+
   private List<byte @Nullable []> read(List<Key> wanted) {
+    if (store.engine() instanceof RemoteReader remote) {
+      return readRemote(remote, wanted);
+    }
     return store.engine().getSome(
         wanted.stream().map(each -> Layout.key(each.slot.prefix(), each.key.bytes())).toList(), BUFFER.get(),
         MOST_BYTES);
@@ -138,11 +182,13 @@ public final class ColdKeys {
      * Brings it into the read tier; with no lock held. Best by the thread that runs the commands next: those that read are more than there are
      * processors, and one that lost its turn with a slot's lock would hold up an event loop.
      */
+    @SuppressWarnings("ReferenceEquality") // NOT_READY is a sentinel array.
     public void keep() {
       long until = System.nanoTime() + PATIENCE_NANOS;
       for (int i = 0; i < values.size(); i++) {
         SlotState slot = wanted.get(i).slot;
-        if (store.locks().tryLock(slot, until - System.nanoTime())) {
+        if (values.get(i) != RemoteReader.NOT_READY
+            && store.locks().tryLock(slot, until - System.nanoTime())) {
           try {
             offer(wanted.get(i), values.get(i));
           } finally {

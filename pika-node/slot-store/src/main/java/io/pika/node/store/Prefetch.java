@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import io.pika.node.store.engine.RemoteReader;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.slot.LookAhead;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class Prefetch {
   /** So many keys in a row may have been told that no command asks for, as with wrong arguments. */
   private static final int MOST_SKIPPED = 4;
+  /** A single key is fetched at once, even if that takes a download. */
+  private static final int MIN_REMOTE_KEYS = 2;
+  private static final int MAX_REMOTE_KEYS = 1024;
 
   private final Store store;
   private final Batch batch;
@@ -74,13 +78,38 @@ public final class Prefetch {
     if (ColdKeys.takeLong(store, cold.size())) {
       return coldKeys();
     }
-    if (named == 0) {
-      return null;
+    ColdKeys remote = remoteKeys();
+    if (remote != null || named == 0) {
+      return remote;
     }
     Prefetch elements = elements();
     elements.touch();
     // Where the disk is fast, their neighbours may be worth reading too, which commands see to; see SlotRangeCache.
-    return store.isDiskSlow() ? elements.coldKeys() : null;
+    return store.isDiskSlow() ? elements.coldKeys() : elements.remoteKeys();
+  }
+
+  /** Of the first table that has several keys which only a storage server knows. A command that has missed fetches its own. */
+  private @Nullable ColdKeys remoteKeys() {
+    if (cold.size() < MIN_REMOTE_KEYS || batch.attempt() != null
+        || !(store.engine() instanceof RemoteReader remote)) {
+      return null;
+    }
+    ColdKeys found = new ColdKeys(store);
+    for (Lookup lookup : cold) {
+      if (found.size() > 0 && found.table() != lookup.slot.table()) {
+        if (found.size() >= MIN_REMOTE_KEYS) {
+          break;
+        }
+        found = new ColdKeys(store);
+      }
+      byte[] key = lookup.key.bytes();
+      if (found.size() < MAX_REMOTE_KEYS && !(key[0] == Layout.ELEMENT && lookup.slot.ranges().knows(key))
+          && remote.needsRequest(Layout.key(lookup.slot.prefix(), key),
+              lookup.isRead ? Integer.MAX_VALUE : Layout.HEAD_BYTES)) {
+        found.add(lookup.slot, lookup.key, lookup.isRead, lookup.elements);
+      }
+    }
+    return found.size() >= MIN_REMOTE_KEYS ? found : null;
   }
 
   private void touch() {

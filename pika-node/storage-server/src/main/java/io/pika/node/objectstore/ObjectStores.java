@@ -37,6 +37,8 @@ public final class ObjectStores {
 
   /** Null if the location is a bucket. */
   public static @Nullable Path directoryOf(String location) {
-    return location.isBlank() || URL.matcher(location).lookingAt() ? null : Path.of(location).toAbsolutePath().normalize();
+    return location.isBlank() || URL.matcher(location).lookingAt()
+        ? null
+        : Path.of(location).toAbsolutePath().normalize();
   }
 }

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 
 /** Runs a plan, one server at a time. A server's data is deleted before the next one starts, and a failure ends only what depends on it. */
 public final class BeyondRun {
+  /** A cluster loads slowly, so its data exceeds memory by means of a smaller compute cache. */
+  private static final int DATA_TO_MEMORY_RATIO = 8;
   /** The cache also receives the deltas and the layers that merges replace. */
   private static final int CACHE_TO_DATA_RATIO = 8;
   private static final int MIN_CACHE_MB = 2048;
@@ -130,7 +132,8 @@ public final class BeyondRun {
           .mapToInt(data -> plan.megabytes(Setup.CLUSTER, data)).max().orElseThrow();
       pika.up(Deployment.DEDICATED, workplace, environment, "--pool", "1", "--object-store",
           minio.createBucket("bench"), "--s3-endpoint", minio.endpoint(), "--storage-cache",
-          Math.max(MIN_CACHE_MB, CACHE_TO_DATA_RATIO * megabytes) + "mb");
+          Math.max(MIN_CACHE_MB, CACHE_TO_DATA_RATIO * megabytes) + "mb", "--compute-cache",
+          Math.max(1, megabytes / DATA_TO_MEMORY_RATIO) + "mb");
     }
     results.say(subject + ": started with encryption in " + pika.directory() + ", process ids "
         + pika.gateway("").pids());

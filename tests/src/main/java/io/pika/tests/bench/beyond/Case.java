@@ -29,7 +29,9 @@ public enum Case {
   }
 
   /** Whether it writes to data that is already loaded. */
-  boolean isUpdate() { return this == MIX || this == SET || this == LOAD_AFTER_WAKE; }
+  boolean isUpdate() {
+    return this == MIX || this == SET || this == LOAD_AFTER_WAKE;
+  }
 
   @Override
   public String toString() {

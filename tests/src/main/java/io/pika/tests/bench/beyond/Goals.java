@@ -40,7 +40,8 @@ final class Goals {
 
   private Optional<Verdict> required(Setup setup, Case measured, double min) {
     return ratio(setup, measured, Side.BASELINE)
-        .map(ratio -> Verdict.required(setup + ", " + measured.title() + ", relative to baseline", ratio, min));
+        .map(ratio -> Verdict.required(setup + ", " + measured.title() + ", relative to baseline", ratio,
+            min));
   }
 
   private Optional<Verdict> aim(Case measured, Side other, double min) {
@@ -77,7 +78,8 @@ final class Goals {
 
   private static Verdict writeAmplification(Result load) {
     double written = load.perByteLoaded(load.usage().writtenBytes());
-    return new Verdict(Case.LOAD.title() + ", write_bytes per byte", String.format(Locale.ROOT, "%.1f", written),
+    return new Verdict(Case.LOAD.title() + ", write_bytes per byte",
+        String.format(Locale.ROOT, "%.1f", written),
         "aim, at most " + MAX_WRITE_AMPLIFICATION, written <= MAX_WRITE_AMPLIFICATION);
   }
 

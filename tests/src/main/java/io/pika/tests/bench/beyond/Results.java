@@ -148,8 +148,9 @@ final class Results {
     if (result == null) {
       return failed.contains(cell) ? "failed" : "";
     }
-    return rate(result) + find(new Subject(Side.PIKA, row.setup()), row.title()).filter(_ -> side != Side.PIKA)
-        .map(ours -> format(" (%.2f)", ours.rate() / result.rate())).orElse("");
+    return rate(result)
+        + find(new Subject(Side.PIKA, row.setup()), row.title()).filter(_ -> side != Side.PIKA)
+            .map(ours -> format(" (%.2f)", ours.rate() / result.rate())).orElse("");
   }
 
   @FormatMethod

@@ -52,7 +52,8 @@ public final class ReadClient implements TableReads.Source {
   }
 
   /** Also calls the storage server of this process, while there is one, for the reads that need not wait. */
-  public ReadClient(Topology topology, ServiceChannels channels, Duration timeout, TimeoutClock clock, Supplier<@Nullable LocalStorage> local) {
+  public ReadClient(Topology topology, ServiceChannels channels, Duration timeout, TimeoutClock clock,
+      Supplier<@Nullable LocalStorage> local) {
     this.local = local;
     this.clock = clock;
     this.open = new OpenReads(topology);

@@ -39,7 +39,8 @@ final class RemoteTable implements TableReads {
   private volatile @Nullable Thread warming;
   private long seenPin = -1;
 
-  RemoteTable(int table, ReadRouter router, LongSupplier pin, OpenReads open, Supplier<@Nullable LocalStorage> local) {
+  RemoteTable(int table, ReadRouter router, LongSupplier pin, OpenReads open,
+      Supplier<@Nullable LocalStorage> local) {
     this.local = local;
     this.open = open;
     this.table = table;
@@ -159,7 +160,8 @@ final class RemoteTable implements TableReads {
     return storage == null ? null : storage.scan(table, router.walRecovery(), at, range, limits);
   }
 
-  private ReadCall.Result read(ReadOperation operation, At at, List<byte[]> keys, Limits limits) throws StorageException {
+  private ReadCall.Result read(ReadOperation operation, At at, List<byte[]> keys, Limits limits)
+      throws StorageException {
     return router.read(header(operation, at, limits).build(), keys);
   }
 

@@ -79,6 +79,7 @@ public final class SlotExecutor {
   private final LockWaits lockWaits;
   private final BlockedClientService blocked;
   private final MissRetries retries = new MissRetries(this);
+  private final RemotePrefetches prefetches = new RemotePrefetches();
   private final LongCommands longCommands;
   private volatile @Nullable TenantMemory memory;
   private volatile BooleanSupplier shared = () -> false;
@@ -147,7 +148,7 @@ public final class SlotExecutor {
     return new WorkingSet(store, memory, workers.shareOf(table));
   }
 
-  boolean isShared() { return shared.getAsBoolean(); }
+  public boolean isShared() { return shared.getAsBoolean(); }
 
   public Store store() {
     return store;
@@ -362,11 +363,23 @@ public final class SlotExecutor {
     }
     ColdKeys cold = executed.cold();
     if (cold != null) {
-      return home == null ? RunResult.NOTHING : readAhead(piece, refused, cold, home);
+      if (home == null) {
+        return RunResult.NOTHING;
+      }
+      return cold.areRemote() ? prefetch(piece, refused, cold, home) : readAhead(piece, refused, cold, home);
     }
     turnAway(piece, executed, refused);
     tell(piece, executed);
     return new RunResult(executed.taken(), executed.stopped(), List.of());
+  }
+
+  /** Only the table of the keys waits for its storage server. The tasks before it run first. */
+  private RunResult prefetch(List<SlotTask> piece, Map<Slot, Verdict> refused, ColdKeys cold,
+      TaskOwner home) {
+    boolean comesFirst = piece.getFirst().table() == cold.table();
+    List<SlotTask> first = piece.stream().takeWhile(task -> (task.table() == cold.table()) == comesFirst)
+        .toList();
+    return comesFirst ? readAhead(first, refused, cold, home) : runSome(first, refused, home);
   }
 
   /** The piece comes back when its keys are in memory, or as many of them as have room there. */
@@ -380,7 +393,9 @@ public final class SlotExecutor {
 
   /** False: no other thread reads them. See {@link DiskReaders#offer}. */
   public boolean readAhead(ColdKeys cold, Executor home, Runnable then) {
-    return readers != null && readers.offer(cold, home, then);
+    return cold.areRemote()
+        ? prefetches.offer(cold, home, then)
+        : readers != null && readers.offer(cold, home, then);
   }
 
   private RunResult retry(List<SlotTask> piece, int taken, Map<Slot, Verdict> refused, TaskOwner home) {

@@ -97,8 +97,10 @@ public record StoreOptions(LogOptions log, long tierBytes, long readBytes, long 
   public static StoreOptions forStandalone(NodeMemory memory, long cacheBytes) {
     long ownBytes = Math.min(cacheBytes, memory.heapBytes() / 8 * 3);
     StoreOptions own = forCompute(memory, ownBytes);
-    return new StoreOptions(own.log, own.tierBytes, own.readBytes, Math.min(own.lentBytes + cacheBytes - ownBytes, memory.lentBytes()),
-        own.blockCacheBytes, own.memtableBytes, own.openFiles, own.flushInterval, own.stallDeadline, own.logRetainBytes);
+    return new StoreOptions(own.log, own.tierBytes, own.readBytes,
+        Math.min(own.lentBytes + cacheBytes - ownBytes, memory.lentBytes()),
+        own.blockCacheBytes, own.memtableBytes, own.openFiles, own.flushInterval, own.stallDeadline,
+        own.logRetainBytes);
   }
 
   public StoreOptions withLog(LogOptions newLog) {

@@ -1,5 +1,6 @@
 package io.pika.node.store.engine;
 
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * The engine may evict anything at any time, because a waiting command keeps what was fetched for it.
  */
 public interface RemoteReader extends EngineReader {
+  /** A sentinel in the result of {@link #fetchReady}. */
+  @SuppressWarnings("MutablePublicArray") // It is empty.
+  byte[] NOT_READY = new byte[0];
   /**
    * Like {@link #get}, but never waits for the network.
    *
@@ -53,5 +57,19 @@ public interface RemoteReader extends EngineReader {
   /** Like {@link #fetch}, but each value may be cut to an entry's head. */
   default List<byte @Nullable []> fetchHeads(List<byte[]> keys, int enoughBytes) {
     return fetch(keys, enoughBytes, Integer.MAX_VALUE);
+  }
+
+  /** Whether a key is neither cached nor readable in this process, so that it is worth a place in {@link #fetchReady}. Does not block. */
+  default boolean needsRequest(byte[] key, int maxBytes) {
+    return false;
+  }
+
+  /**
+   * Reads those keys of one slot that the server has at hand, in one request. Blocks, but not for the object store.
+   *
+   * @return for each key its whole value, null if it is absent, or {@link #NOT_READY}. Of a longer value the engine caches the head
+   */
+  default List<byte @Nullable []> fetchReady(List<byte[]> keys, int enoughBytes, int maxValueBytes) {
+    return Collections.nCopies(keys.size(), NOT_READY);
   }
 }

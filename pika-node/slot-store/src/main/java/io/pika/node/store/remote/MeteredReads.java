@@ -44,8 +44,10 @@ final class MeteredReads {
   }
 
   /** See {@link TableReads#getReady}. */
-  List<TableReads.@Nullable Row> getReady(TableReads.At at, List<byte[]> keys, int enoughBytes, int maxValueBytes) {
-    List<TableReads.@Nullable Row> rows = call(() -> reads.getReady(at, keys, new TableReads.Limits(keys.size(), enoughBytes, maxValueBytes)));
+  List<TableReads.@Nullable Row> getReady(TableReads.At at, List<byte[]> keys, int enoughBytes,
+      int maxValueBytes) {
+    List<TableReads.@Nullable Row> rows = call(
+        () -> reads.getReady(at, keys, new TableReads.Limits(keys.size(), enoughBytes, maxValueBytes)));
     rows.forEach(this::count);
     return rows;
   }
@@ -62,7 +64,8 @@ final class MeteredReads {
   }
 
   /** Never blocks. Throws a {@link CacheMissException} if the first row is not ready. */
-  TableReads.Page scanNow(TableReads.At at, TableReads.Range range, TableReads.Limits limits, ReadBudget budget) {
+  TableReads.Page scanNow(TableReads.At at, TableReads.Range range, TableReads.Limits limits,
+      ReadBudget budget) {
     long started = System.nanoTime();
     TableReads.Page page = reads.scanNow(at, range, limits);
     endDirectRead(started, page != null, budget);

@@ -162,6 +162,10 @@ final class PageCache {
     return Math.clamp(capacityBytes() / 8, Page.SHORT_VALUE_BYTES, MAX_VALUE_BYTES);
   }
 
+  synchronized int pages() {
+    return valuePages.size() + keyPages.size();
+  }
+
   long capacityBytes() {
     return budget.capacityBytes;
   }

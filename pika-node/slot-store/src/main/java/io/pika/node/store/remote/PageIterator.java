@@ -102,7 +102,7 @@ final class PageIterator implements EngineIterator {
         : new TableReads.Range(from, row == page.rows() - 1 ? page.to : page.key(row + 1), direction)));
     row = page.search(key);
     if (row < 0 || !page.hasValue(row, maxBytes)) {
-      throw RemoteSnapshot.inconsistent();
+      throw source.keyVanished();
     }
     return page.value(row, maxBytes);
   }

@@ -12,4 +12,9 @@ interface PageSource {
 
   /** The value of a key that exists. */
   byte[] longValue(byte[] key);
+
+  /** The failure if a page with values lacks a key that the page before it had. */
+  default RuntimeException keyVanished() {
+    return RemoteSnapshot.inconsistent();
+  }
 }

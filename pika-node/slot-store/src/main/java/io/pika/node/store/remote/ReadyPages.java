@@ -39,6 +39,12 @@ final class ReadyPages implements PageSource {
     throw slot.storage.miss();
   }
 
+  /** The two pages may be from before and after a flush. */
+  @Override
+  public RuntimeException keyVanished() {
+    return slot.storage.miss();
+  }
+
   private Page read(TableReads.Range rest) {
     if (!slot.storage.isLocal() || !budget.allowsRead()) {
       throw slot.storage.miss();

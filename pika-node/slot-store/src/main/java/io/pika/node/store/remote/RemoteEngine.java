@@ -118,6 +118,19 @@ public final class RemoteEngine implements StorageEngine, RemoteReader {
   }
 
   @Override
+  public boolean needsRequest(byte[] key, int maxBytes) {
+    RemoteSlot slot = slot(key);
+    return !slot.storage.isLocal() && !slot.isCached(Layout.relative(key), maxBytes);
+  }
+
+  @Override
+  public List<byte @Nullable []> fetchReady(List<byte[]> keys, int enoughBytes, int maxValueBytes) {
+    try (RemoteSnapshot snapshot = slot(keys.getFirst()).snapshot()) {
+      return snapshot.getReady(keys.stream().map(Layout::relative).toList(), enoughBytes, maxValueBytes);
+    }
+  }
+
+  @Override
   public List<byte @Nullable []> fetchHeads(List<byte[]> keys, int enoughBytes) {
     try (RemoteSnapshot snapshot = slot(keys.getFirst()).snapshot()) {
       return snapshot.heads(keys.stream().map(Layout::relative).toList(), enoughBytes);

@@ -25,7 +25,7 @@ final class RemoteSlot {
   final MeteredReads storage;
   final ReadAhead readAhead;
   final KeyLoader keyLoader;
-  final GetBatcher batcher;
+
   private final Set<RemoteSnapshot> snapshots = new HashSet<>();
   private long version;
   private long offset;
@@ -45,7 +45,7 @@ final class RemoteSlot {
     this.cache = cache;
     this.storage = storage;
     this.keyLoader = keyLoader;
-    this.batcher = new GetBatcher(storage);
+
     this.readAhead = new ReadAhead(cache.capacityBytes());
   }
 
@@ -74,6 +74,12 @@ final class RemoteSlot {
       throw storage.miss();
     }
     return Page.valueOrHead(storage.getNow(at(), key, Math.max(maxBytes, Page.SHORT_VALUE_BYTES), budget));
+  }
+
+  boolean isCached(byte[] key, int maxBytes) {
+    Page page = cache.covering(id, key);
+    int row = page == null ? -1 : page.search(key);
+    return page != null && (row < 0 || page.hasValue(row, maxBytes));
   }
 
   private synchronized TableReads.At at() {

@@ -6,10 +6,11 @@ import io.pika.node.store.engine.EngineIterator;
 import io.pika.node.store.engine.EngineSnapshot;
 import io.pika.node.store.engine.LongValueException;
 import io.pika.node.store.engine.ReadBudget;
+import io.pika.node.store.engine.RemoteReader;
 import io.pika.node.store.format.Layout;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** One version of a slot. Every blocking read goes through one, which pins its WAL offset until it is closed. */
@@ -17,6 +18,9 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
   /** Longer values are never read ahead. */
   static final int MAX_SCANNED_VALUE_BYTES = 256 << 10;
   private static final int MAX_KEYS_PER_GET = 1024;
+  /** Above this many pages, only one in so many keys of a batch gets its own. Every lookup that misses has to search them. */
+  private static final int HOT_SET_PAGES = 8192;
+  private static final int PAGE_SAMPLING = 32;
   /** The row cache takes values of up to about this size. */
   private static final int MAX_LOCAL_VALUE_BYTES = 16 << 10;
   /** A scan of keys counts each as this much, because the storage server still reads past the values. */
@@ -101,14 +105,14 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
   /** The entries of the first keys, at least one, with the long ones cut to their heads. Makes one request. */
   List<byte @Nullable []> heads(List<byte[]> keys, int enoughBytes) {
     List<byte @Nullable []> heads = new ArrayList<>();
-    fetch(keys.subList(0, Math.min(keys.size(), MAX_KEYS_PER_GET)), enoughBytes, Page.SHORT_VALUE_BYTES).forEach(row -> heads.add(Page.valueOrHead(row)));
+    fetch(keys.subList(0, Math.min(keys.size(), MAX_KEYS_PER_GET)), enoughBytes, Page.SHORT_VALUE_BYTES)
+        .forEach(row -> heads.add(Page.valueOrHead(row)));
     return heads;
   }
 
   private List<TableReads.@Nullable Row> fetch(List<byte[]> keys, int enoughBytes, int maxValueBytes) {
-    List<TableReads.@Nullable Row> rows = keys.size() == 1
-        ? Collections.singletonList(slot.batcher.get(at, keys.getFirst(), maxValueBytes))
-        : slot.storage.get(at, keys, enoughBytes, maxValueBytes);
+    List<TableReads.@Nullable Row> rows = slot.storage.get(at, keys, enoughBytes, maxValueBytes);
+
     byte[] absent = null;
     int absentKeys = 0;
     for (int i = 0; i < rows.size(); i++) {
@@ -118,17 +122,56 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
         absent = key;
         absentKeys += key[0] == Layout.META ? 1 : 0;
       } else if (isWorthAPage(row)) {
-        PageBuilder one = new PageBuilder(0);
-        one.add(key, row.value(), row.valueLength());
-        Page page = one.build(key, Layout.after(key), version);
-        page.hot = true;
-        slot.offer(page);
+        cache(key, row);
       }
     }
     if (absent != null && !slot.storage.isLocal()) {
       learnGaps(absent, absentKeys);
     }
     return rows;
+  }
+
+  /** See {@link RemoteReader#fetchReady}. */
+  List<byte @Nullable []> getReady(List<byte[]> keys, int enoughBytes, int maxValueBytes) {
+    List<TableReads.@Nullable Row> rows = slot.storage.getReady(at, keys, enoughBytes,
+        Math.max(maxValueBytes, Page.SHORT_VALUE_BYTES));
+    List<byte @Nullable []> values = new ArrayList<>(keys.size());
+    boolean hasRoom = slot.cache.pages() < HOT_SET_PAGES;
+    List<byte[]> absent = new ArrayList<>(0);
+    for (int i = 0; i < keys.size(); i++) {
+      TableReads.Row row = i < rows.size() ? rows.get(i) : TableReads.Row.NOT_READY;
+      if (row == null) {
+        absent.add(keys.get(i));
+        values.add(null);
+        continue;
+      }
+      // The caller keeps whole values in the row cache. A sample of them is enough for the hot set.
+      if (row.isReady() && (row.isTruncated()
+          || (isWorthAPage(row) && (hasRoom || ThreadLocalRandom.current().nextInt(PAGE_SAMPLING) == 0)))) {
+        cache(keys.get(i), row);
+      }
+      values.add(row.isReady() && !row.isTruncated() ? row.value() : RemoteReader.NOT_READY);
+    }
+    if (!absent.isEmpty()) {
+      learnGapsLater(absent);
+    }
+    return values;
+  }
+
+  private void learnGapsLater(List<byte[]> absent) {
+    Thread.ofVirtual().name("learn-gaps").start(() -> {
+      try (RemoteSnapshot later = slot.snapshot()) {
+        later.learnGaps(absent.getLast(), (int) absent.stream().filter(key -> key[0] == Layout.META).count());
+      }
+    });
+  }
+
+  private void cache(byte[] key, TableReads.Row row) {
+    PageBuilder one = new PageBuilder(0);
+    one.add(key, row.value(), row.valueLength());
+    Page page = one.build(key, Layout.after(key), version);
+    page.hot = true;
+    slot.offer(page);
   }
 
   /** A server in this process answers the next lookup at once, and many small pages would slow all others. */

@@ -175,7 +175,7 @@ public final class Fetcher implements AutoCloseable {
     }
     batch.add(source, key);
 
-  if (readsAhead) {
+    if (readsAhead) {
       missed(source, Span.up(key, new byte[]{(byte) (key[0] + 1)}), 0);
       missed(source, Span.down(new byte[]{key[0]}, key), 0);
     }
@@ -312,9 +312,11 @@ public final class Fetcher implements AutoCloseable {
 
   private List<byte @Nullable []> readKeys(Source source, List<byte[]> keys, int maxValueBytes) {
     List<byte[]> prefixed = keys.stream().map(key -> Layout.key(source.slot.prefix(), key)).toList();
-    List<byte @Nullable []> values = source.isWhole() ? engine.fetch(prefixed, BYTES_PER_CALL, maxValueBytes) : engine.fetchHeads(prefixed, BYTES_PER_CALL);
+    List<byte @Nullable []> values = source.isWhole()
+        ? engine.fetch(prefixed, BYTES_PER_CALL, maxValueBytes)
+        : engine.fetchHeads(prefixed, BYTES_PER_CALL);
 
-  int kept = 0;
+    int kept = 0;
     while (kept < values.size() && (kept == 0 || limits.hasRoomForPredictions())
         && reserve(FetchedRows.bytes(keys.get(kept), values.get(kept)))) {
       kept++;

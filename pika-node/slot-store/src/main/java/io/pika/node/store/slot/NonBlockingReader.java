@@ -25,7 +25,8 @@ public final class NonBlockingReader implements KeyReader {
     this(engine, slot, fetcher, ReadBudget.NONE);
   }
 
-  public NonBlockingReader(RemoteReader engine, SlotState slot, @Nullable Fetcher fetcher, ReadBudget budget) {
+  public NonBlockingReader(RemoteReader engine, SlotState slot, @Nullable Fetcher fetcher,
+      ReadBudget budget) {
     this.budget = budget;
     this.engine = engine;
     this.slot = slot;

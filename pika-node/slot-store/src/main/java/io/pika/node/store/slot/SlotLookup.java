@@ -95,7 +95,8 @@ public final class SlotLookup {
   private static byte @Nullable [] readStored(SlotState slot, HashedKey key, KeyReader engine,
       int maxBytes) {
     byte[] prefixed = Layout.key(slot.prefix(), key.bytes());
-    if (maxBytes <= Layout.HEAD_BYTES && key.bytes()[0] == Layout.META && engine instanceof NonBlockingReader remote) {
+    if (maxBytes <= Layout.HEAD_BYTES && key.bytes()[0] == Layout.META
+        && engine instanceof NonBlockingReader remote) {
       byte[] head = remote.getHead(prefixed);
       // The row cache would take an entry that was cut for a whole one.
       if (head == null || head.length != Layout.HEAD_BYTES) {

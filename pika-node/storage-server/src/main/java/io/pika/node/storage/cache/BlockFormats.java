@@ -3,6 +3,7 @@ package io.pika.node.storage.cache;
 import io.pika.core.encryption.DataKey;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.rpc.StorageProto.BlockRef;
+import io.pika.node.encryption.DecryptionKeys;
 import io.pika.node.encryption.EncryptedBlock;
 import io.pika.node.encryption.KeySource;
 import io.pika.node.storage.StorageException;
@@ -19,7 +20,8 @@ import java.util.function.Supplier;
 /** Chooses the version of a new block, and decodes any version. Thread-safe. */
 record BlockFormats(KeySource keys, IntSupplier featureLevel, BlockCodecs codecs, Supplier<Spool> spools) {
   /** Messages keep the earlier versions, so that any release can say what a bucket holds. */
-  private static final Set<Block> SEGMENTED = Set.of(Block.DELTA, Block.INDEX, Block.KEYS, Block.VALUES, Block.PACK_LIST);
+  private static final Set<Block> SEGMENTED = Set.of(Block.DELTA, Block.INDEX, Block.KEYS, Block.VALUES,
+      Block.PACK_LIST);
 
   boolean writesSegments() {
     return featureLevel.getAsInt() >= FeatureLevel.LARGE_TABLES;
@@ -43,28 +45,37 @@ record BlockFormats(KeySource keys, IntSupplier featureLevel, BlockCodecs codecs
   }
 
   /** Appends the raw content of a block that {@linkplain Block#matches matches} its reference. */
-  void decode(Block type, ByteBuffer stored, BlockRef block, ReadMode mode, Spool out) throws StorageException {
+  void decode(Block type, ByteBuffer stored, BlockRef block, ReadMode mode, Spool out)
+      throws StorageException {
     boolean segmented = type.isSegmented(stored);
-    if (mode != ReadMode.BLOCKING && !(segmented && BlockCodecs.isSmall(stored))) {
+    if (segmented ? mode != ReadMode.BLOCKING && !BlockCodecs.isSmall(stored) : mode == ReadMode.IMMEDIATE) {
       throw new WouldBlockException();
     }
+    DecryptionKeys usable = mode == ReadMode.BLOCKING
+        ? keys
+        : id -> keys.ifKnown(id).orElseThrow(WouldBlockException::new);
     if (segmented) {
-      codecs.decode(stored, mode == ReadMode.BLOCKING ? keys : id -> keys.ifKnown(id).orElseThrow(WouldBlockException::new),
-          block.getObject(), block.getOffset(), out);
+      codecs.decode(stored, usable, block.getObject(), block.getOffset(), out);
     } else {
-      decodeUnsegmented(type, stored, block.getObject(), block.getOffset(), out);
+      decodeUnsegmented(type, stored, usable, block.getObject(), block.getOffset(), out);
     }
   }
 
-  /** Verifies a block of an earlier version, and appends its raw content. */
-  void decodeUnsegmented(Block type, ByteBuffer stored, String object, long offset, Spool out) throws StorageException {
+  /** Verifies an object of one block that is a message, and appends its raw content. */
+  void decodeMessage(Block type, ByteBuffer stored, String object, Spool out) throws StorageException {
+    decodeUnsegmented(type, stored, keys, object, 0, out);
+  }
+
+  private void decodeUnsegmented(Block type, ByteBuffer stored, DecryptionKeys usable, String object,
+      long offset, Spool out) throws StorageException {
+
     if (!type.isEncrypted(stored)) {
       type.decode(stored, object, out);
       return;
     }
     try (Spool plain = spools.get()) {
       plain.expect(stored.limit());
-      EncryptedBlock.decrypt(stored, keys, object, offset, plain);
+      EncryptedBlock.decrypt(stored, usable, object, offset, plain);
       type.decode(plain.content(), object, out);
     }
   }

@@ -39,8 +39,8 @@ public final class BlockReader {
   private final DiskCache cache;
   private final TableUsage usage;
   private Window window = EMPTY;
-  /** Whether the current block has needed a request. */
-  private boolean downloaded;
+  /** Whether the current block has needed a request, or the disk of a store that is read in place. */
+  private boolean missed;
 
   BlockReader(BlockStore blocks, BlockFormats formats, DiskCache cache, TableUsage usage) {
     this.formats = formats;
@@ -65,12 +65,14 @@ public final class BlockReader {
     blocks.evict(block.getObject());
     // The second attempt tells a damaged cache file from a damaged object.
     if (!tryRead(type, block, range, Access.VERIFY, out)) {
-      throw Block.damaged(block.getObject(), "wrong checksum or length of the block at offset " + block.getOffset());
+      throw Block.damaged(block.getObject(),
+          "wrong checksum or length of the block at offset " + block.getOffset());
     }
   }
 
-  private boolean tryRead(Block type, BlockRef block, Range range, Access access, Spool out) throws StorageException {
-    downloaded = false;
+  private boolean tryRead(Block type, BlockRef block, Range range, Access access, Spool out)
+      throws StorageException {
+    missed = false;
     ByteBuffer first = piece(type, block, 0, range, access);
     if (first.limit() == block.getLength()) {
       return decode(type, block, first, access, out);
@@ -78,16 +80,19 @@ public final class BlockReader {
     try (Spool stored = cache.newSpool()) {
       stored.expect(block.getLength());
       // It stays short if the object is.
-      for (ByteBuffer next = first; next.hasRemaining(); next = piece(type, block, stored.size(), range, access)) {
+      for (ByteBuffer next = first; next
+          .hasRemaining(); next = piece(type, block, stored.size(), range, access)) {
         stored.write(next);
       }
       return decode(type, block, stored.content(), access, out);
     }
   }
 
-  private boolean decode(Block type, BlockRef block, ByteBuffer stored, Access access, Spool out) throws StorageException {
-    if (access.fillsCache() && (type == Block.CHUNK || type == Block.KEYS || (type == Block.VALUES && downloaded))) {
-      (downloaded ? usage.misses : usage.hits).increment();
+  private boolean decode(Block type, BlockRef block, ByteBuffer stored, Access access, Spool out)
+      throws StorageException {
+    if (access.fillsCache()
+        && (type == Block.CHUNK || type == Block.KEYS || (type == Block.VALUES && missed))) {
+      (missed ? usage.misses : usage.hits).increment();
     }
     if (!Block.matches(block, stored)) {
       window = EMPTY;
@@ -98,7 +103,8 @@ public final class BlockReader {
   }
 
   /** Some of a block's bytes after the first ones; empty at the end of the block or of its object. */
-  private ByteBuffer piece(Block type, BlockRef block, int done, Range range, Access access) throws StorageException {
+  private ByteBuffer piece(Block type, BlockRef block, int done, Range range, Access access)
+      throws StorageException {
     String object = block.getObject();
     long at = block.getOffset() + done;
     int missing = block.getLength() - done;
@@ -114,7 +120,7 @@ public final class BlockReader {
       throw new WouldBlockException();
     }
     download(object, done == 0 ? range : new Range(at, range.to()), access);
-    downloaded = true;
+    missed = true;
     return window.slice(object, at, missing);
   }
 
@@ -123,7 +129,18 @@ public final class BlockReader {
     if (blocks.cachesObjects()) {
       return cache.read(object, offset, maxLength, access, blocks.mode());
     }
-    return type == Block.DELTA ? null : blocks.readInPlace(object, offset, maxLength);
+    if (type == Block.DELTA) {
+      return null;
+    }
+    if (blocks.mode() != ReadMode.BLOCKING) {
+      return blocks.readInPlace(object, offset, maxLength, blocks.mode());
+    }
+    try {
+      return blocks.readInPlace(object, offset, maxLength, ReadMode.BATCHED);
+    } catch (WouldBlockException notInPageCache) {
+      missed = true;
+      return blocks.readInPlace(object, offset, maxLength, ReadMode.BLOCKING);
+    }
   }
 
   private void download(String object, Range range, Access access) throws StorageException {

@@ -51,7 +51,8 @@ public final class BlockStore {
   }
 
   /** The copies are keyed by their originals, which were found missing. */
-  private record Shared(ObjectStore objects, DiskCache cache, MemoryCache indexPages, MemoryCache chunks, Executor prefetch,
+  private record Shared(ObjectStore objects, DiskCache cache, MemoryCache indexPages, MemoryCache chunks,
+      Executor prefetch,
       Map<Integer, TableUsage> tables, Cache<String, String> copies, @Nullable OpenFiles storeFiles) {}
 
   private final ObjectStore objects;
@@ -81,13 +82,17 @@ public final class BlockStore {
    * @param prefetch runs the parallel requests of one read, at most one for each layer
    * @param storeFiles the store's own files if it is a local directory. They are then read in place, and never copied to the disk cache
    */
-  public BlockStore(ObjectStore objects, DiskCache cache, long memoryBytes, Executor prefetch, @Nullable OpenFiles storeFiles) {
-    this(new Shared(objects, cache, new MemoryCache(memoryBytes / 6 * 5), new MemoryCache(memoryBytes / 6), prefetch, new ConcurrentHashMap<>(),
+  public BlockStore(ObjectStore objects, DiskCache cache, long memoryBytes, Executor prefetch,
+      @Nullable OpenFiles storeFiles) {
+    this(new Shared(objects, cache, new MemoryCache(memoryBytes / 6 * 5), new MemoryCache(memoryBytes / 6),
+        prefetch, new ConcurrentHashMap<>(),
         Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_REMEMBERED_COPIES).build(), storeFiles),
-        new BlockFormats(KeySource.NONE, () -> FeatureLevel.MAX, new BlockCodecs(), cache::newSpool), () -> false, new TableUsage(), NO_TABLE, ReadMode.BLOCKING);
+        new BlockFormats(KeySource.NONE, () -> FeatureLevel.MAX, new BlockCodecs(), cache::newSpool),
+        () -> false, new TableUsage(), NO_TABLE, ReadMode.BLOCKING);
   }
 
-  private BlockStore(Shared shared, BlockFormats formats, BooleanSupplier isReplica, TableUsage usage, int table, ReadMode mode) {
+  private BlockStore(Shared shared, BlockFormats formats, BooleanSupplier isReplica, TableUsage usage,
+      int table, ReadMode mode) {
     this.objects = shared.objects();
     this.cache = shared.cache();
     this.shared = shared;
@@ -100,12 +105,15 @@ public final class BlockStore {
 
   /** A view that decrypts. While encryption is on, only the view of a table can write anything but {@link #putUnencrypted}. */
   public BlockStore withKeys(KeySource keys) {
-    return new BlockStore(shared, new BlockFormats(keys, formats.featureLevel(), formats.codecs(), formats.spools()), isReplica, usage, table, mode);
+    return new BlockStore(shared,
+        new BlockFormats(keys, formats.featureLevel(), formats.codecs(), formats.spools()), isReplica, usage,
+        table, mode);
   }
 
   /** A view that writes only what the cluster's feature level allows. */
   public BlockStore atLevel(IntSupplier featureLevel) {
-    return new BlockStore(shared, new BlockFormats(keys(), featureLevel, formats.codecs(), formats.spools()), isReplica, usage, table, mode);
+    return new BlockStore(shared, new BlockFormats(keys(), featureLevel, formats.codecs(), formats.spools()),
+        isReplica, usage, table, mode);
   }
 
   /** A view that knows when this cluster is a standby. */
@@ -138,7 +146,8 @@ public final class BlockStore {
 
   /** A view with the same caches that encrypts with a table's key, and whose work is counted for that table. */
   public BlockStore forTable(int id) {
-    return new BlockStore(shared, formats, isReplica, shared.tables().computeIfAbsent(id, absent -> new TableUsage()), id, mode);
+    return new BlockStore(shared, formats, isReplica,
+        shared.tables().computeIfAbsent(id, absent -> new TableUsage()), id, mode);
   }
 
   /** Like {@link #forTable}, but keeps no state for the table. */
@@ -244,9 +253,12 @@ public final class BlockStore {
   }
 
   /** The start of a range from the store's own file. Null if there is no such file here, which a download then explains. */
-  byte @Nullable [] readInPlace(String object, long offset, int maxLength) {
+  byte @Nullable [] readInPlace(String object, long offset, int maxLength, ReadMode waits) {
     OpenFiles files = shared.storeFiles();
-    return files == null ? null : files.read(Objects.requireNonNullElse(shared.copies().getIfPresent(object), object), offset, maxLength, mode);
+    return files == null
+        ? null
+        : files.read(Objects.requireNonNullElse(shared.copies().getIfPresent(object), object), offset,
+            maxLength, waits);
   }
 
   /** Uploads a delta or pack. Its name is unique, so an existing object can only be an earlier attempt of this request. */
@@ -359,7 +371,7 @@ public final class BlockStore {
       for (long at = 0; stored.size() == at; at += BlockReader.MAX_GET_BYTES) {
         stored.write(get(object, at, BlockReader.MAX_GET_BYTES));
       }
-      formats.decodeUnsegmented(type, stored.content(), object, 0, raw);
+      formats.decodeMessage(type, stored.content(), object, raw);
       return ByteString.copyFrom(raw.content());
     }
   }
@@ -403,11 +415,12 @@ public final class BlockStore {
   public byte @Nullable [] getLocal(String name) {
     ByteString stored = ByteString.EMPTY;
     byte[] piece;
-    while ((piece = cache.read(name, stored.size(), Integer.MAX_VALUE, Access.POINT, ReadMode.BLOCKING)) != null) {
+    while ((piece = cache.read(name, stored.size(), Integer.MAX_VALUE, Access.POINT,
+        ReadMode.BLOCKING)) != null) {
       stored = stored.concat(ByteString.copyFrom(piece));
     }
     try (Spool raw = newSpool()) {
-      formats.decodeUnsegmented(Block.LOCAL, stored.asReadOnlyByteBuffer(), name, 0, raw);
+      formats.decodeMessage(Block.LOCAL, stored.asReadOnlyByteBuffer(), name, raw);
       return ByteString.copyFrom(raw.content()).toByteArray();
     } catch (StorageException | UncheckedIOException unreadable) {
       return null;

@@ -174,7 +174,8 @@ public final class DiskCache {
   byte @Nullable [] read(String object, long offset, int maxLength, Access access, ReadMode mode) {
     Extent extent = touch(object, offset, access);
     if (extent != null) {
-      byte[] bytes = files.read(name(extent), offset - extent.offset(), (int) Math.min(maxLength, extent.end() - offset), mode);
+      byte[] bytes = files.read(name(extent), offset - extent.offset(),
+          (int) Math.min(maxLength, extent.end() - offset), mode);
       if (bytes != null) {
         hits.increment();
         return bytes;
@@ -235,7 +236,8 @@ public final class DiskCache {
       return;
     }
     for (long at = offset; at < offset + content.limit();) {
-      long end = Math.min(offset + content.limit(), at + Math.clamp(capacityBytes / MIN_EXTENTS, MIN_EXTENT_BYTES, MAX_EXTENT_BYTES));
+      long end = Math.min(offset + content.limit(),
+          at + Math.clamp(capacityBytes / MIN_EXTENTS, MIN_EXTENT_BYTES, MAX_EXTENT_BYTES));
       Extent cached = overlapping(object, at, end);
       int length = (int) ((cached == null ? end : cached.offset()) - at);
       if (length > 0) {

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * nonce is random, and each segment adds its number to the last four bytes. The associated data is the magic, the block's offset in its
  * object as u64, and the segment's two length fields, so nothing can be moved, reordered or cut off.
  */
+@SuppressWarnings("ByteBufferBackingArray") // The buffers are its own, or have been checked by onHeap.
 final class BlockCodec implements AutoCloseable {
   static final int SEGMENT_BYTES = 128 << 10;
 
@@ -43,11 +44,16 @@ final class BlockCodec implements AutoCloseable {
   private final SecureRandom random = new SecureRandom();
   private final CRC32C crc = new CRC32C();
   private final ByteBuffer nonce = ByteBuffer.allocate(NONCE_BYTES);
-  private final ByteBuffer associated = ByteBuffer.allocate(Integer.BYTES + Long.BYTES + SEGMENT_HEADER_BYTES);
+  private final ByteBuffer associated = ByteBuffer
+      .allocate(Integer.BYTES + Long.BYTES + SEGMENT_HEADER_BYTES);
   private @Nullable Cipher cipher;
+  /** The blocks of one lookup are in one object. */
+  private @Nullable ObjectKey lastKey;
   private byte[] plain = new byte[0];
   private byte[] packed = new byte[0];
   private byte[] sealed = new byte[0];
+
+  private record ObjectKey(DataKey source, String object, SecretKey secret) {}
 
   /** Appends a block to the content of an object. A null key leaves it unencrypted. */
   BlockRef encode(Block type, ByteBuffer raw, @Nullable DataKey key, String object, Spool out) {
@@ -62,7 +68,7 @@ final class BlockCodec implements AutoCloseable {
     }
     write(header.flip(), out);
     associated.putInt(0, type.magic()).putLong(Integer.BYTES, offset);
-    SecretKey secret = key == null ? null : key.forObject(object);
+    SecretKey secret = key == null ? null : secretOf(key, object);
     int at = raw.position();
     do {
       int length = Math.min(raw.limit() - at, SEGMENT_BYTES);
@@ -84,7 +90,8 @@ final class BlockCodec implements AutoCloseable {
     }
     write(ByteBuffer.allocate(SEGMENT_HEADER_BYTES).putInt(rawField).putInt(content.limit()).flip(), out);
     try {
-      write(secret == null ? content : crypt(Cipher.ENCRYPT_MODE, secret, rawField, content.limit(), content), out);
+      write(secret == null ? content : crypt(Cipher.ENCRYPT_MODE, secret, rawField, content.limit(), content),
+          out);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("encryption failed", e);
     }
@@ -102,7 +109,8 @@ final class BlockCodec implements AutoCloseable {
   }
 
   /** Appends the raw content of a block whose checksum and type were verified. After an error the output may have a part of it. */
-  void decode(ByteBuffer stored, DecryptionKeys keys, String object, long offset, Spool out) throws StorageException {
+  void decode(ByteBuffer stored, DecryptionKeys keys, String object, long offset, Spool out)
+      throws StorageException {
     ByteBuffer in = stored.slice(0, stored.limit() - Block.TRAILER_BYTES).position(Block.HEADER_BYTES);
     try {
       SecretKey secret = in.get() == 0 ? null : readKey(in, keys, object);
@@ -125,7 +133,7 @@ final class BlockCodec implements AutoCloseable {
     KeyId id = KeyId.read(in);
     in.get(nonce.array());
     try {
-      return keys.forReading(id).forObject(object);
+      return secretOf(keys.forReading(id), object);
     } catch (StorageException e) {
       throw e.kind() == StorageException.Kind.BROKEN
           ? StorageException.broken("object " + object + " cannot be decrypted: " + e.getMessage())
@@ -133,7 +141,15 @@ final class BlockCodec implements AutoCloseable {
     }
   }
 
-  private ByteBuffer decodeSegment(ByteBuffer in, int rawField, @Nullable SecretKey secret) throws GeneralSecurityException {
+  private SecretKey secretOf(DataKey key, String object) {
+    if (lastKey == null || !lastKey.source.equals(key) || !lastKey.object.equals(object)) {
+      lastKey = new ObjectKey(key, object, key.forObject(object));
+    }
+    return lastKey.secret;
+  }
+
+  private ByteBuffer decodeSegment(ByteBuffer in, int rawField, @Nullable SecretKey secret)
+      throws GeneralSecurityException {
     int rawBytes = rawField & ~LAST;
     int length = in.getInt();
     int storedBytes = secret == null ? length : length + TAG_BYTES;
@@ -156,14 +172,17 @@ final class BlockCodec implements AutoCloseable {
   }
 
   /** Advances the nonce. The result is valid until the next call. */
-  private ByteBuffer crypt(int mode, SecretKey secret, int rawField, int length, ByteBuffer input) throws GeneralSecurityException {
+  private ByteBuffer crypt(int mode, SecretKey secret, int rawField, int length, ByteBuffer input)
+      throws GeneralSecurityException {
     if (cipher == null) {
       cipher = Cipher.getInstance("AES/GCM/NoPadding");
     }
     cipher.init(mode, secret, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce.array()));
     nonce.putInt(Long.BYTES, nonce.getInt(Long.BYTES) + 1);
-    cipher.updateAAD(associated.putInt(Integer.BYTES + Long.BYTES, rawField).putInt(2 * Integer.BYTES + Long.BYTES, length).array());
-    return ByteBuffer.wrap(sealed, 0, cipher.doFinal(input.array(), input.arrayOffset(), input.limit(), sealed, 0));
+    cipher.updateAAD(associated.putInt(Integer.BYTES + Long.BYTES, rawField)
+        .putInt(2 * Integer.BYTES + Long.BYTES, length).array());
+    return ByteBuffer.wrap(sealed, 0,
+        cipher.doFinal(input.array(), input.arrayOffset(), input.limit(), sealed, 0));
   }
 
   /** The cipher is fastest on arrays, and zstd accepts nothing else. */

@@ -19,7 +19,8 @@ public final class BlockCodecs {
   private final Deque<BlockCodec> idle = new ArrayDeque<>();
 
   /** Appends a block to the content of an object. A null key leaves it unencrypted. */
-  public BlockRef encode(Block type, ByteBuffer raw, @Nullable DataKey key, String object, Spool out) throws StorageException {
+  public BlockRef encode(Block type, ByteBuffer raw, @Nullable DataKey key, String object, Spool out)
+      throws StorageException {
     BlockCodec codec = take();
     try {
       return codec.encode(type, raw, key, object, out);
@@ -31,7 +32,8 @@ public final class BlockCodecs {
   }
 
   /** Appends the raw content of a block whose checksum and type were verified. */
-  public void decode(ByteBuffer stored, DecryptionKeys keys, String object, long offset, Spool out) throws StorageException {
+  public void decode(ByteBuffer stored, DecryptionKeys keys, String object, long offset, Spool out)
+      throws StorageException {
     BlockCodec codec = take();
     try {
       codec.decode(stored, keys, object, offset, out);
@@ -48,8 +50,9 @@ public final class BlockCodecs {
   }
 
   private static StorageException unloadable(LinkageError cause) {
-    return StorageException.unavailable("zstd's native library cannot be loaded (" + cause + "); it is unpacked into "
-        + System.getProperty("java.io.tmpdir") + ", which must be writable and not mounted noexec");
+    return StorageException
+        .unavailable("zstd's native library cannot be loaded (" + cause + "); it is unpacked into "
+            + System.getProperty("java.io.tmpdir") + ", which must be writable and not mounted noexec");
   }
 
   private BlockCodec take() {

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** zstd at its fastest usual level, with contexts that are made on first use. Inputs are heap buffers at position 0. One thread at a time. */
+@SuppressWarnings("ByteBufferBackingArray") // With their offsets.
 final class Compressor implements AutoCloseable {
   private static final int LEVEL = 1;
 
@@ -28,7 +29,8 @@ final class Compressor implements AutoCloseable {
     if (decompression == null) {
       decompression = new ZstdDecompressCtx();
     }
-    return decompression.decompressByteArray(out, 0, maxBytes, frame.array(), frame.arrayOffset(), frame.limit());
+    return decompression.decompressByteArray(out, 0, maxBytes, frame.array(), frame.arrayOffset(),
+        frame.limit());
   }
 
   @Override

@@ -22,7 +22,8 @@ public final class OpenFiles implements AutoCloseable {
   private static final int MAX_READ_BYTES = 96 << 10;
   private static final int IDLE_SWEEPS = 10;
   private static final int MAX_OPEN = 32_768;
-  private static final Pattern NETWORK_TYPES = Pattern.compile("nfs.*|cifs|smb.*|fuse(\\..*)?|9p|ceph|lustre|gpfs|afs|virtiofs");
+  private static final Pattern NETWORK_TYPES = Pattern
+      .compile("nfs.*|cifs|smb.*|fuse(\\..*)?|9p|ceph|lustre|gpfs|afs|virtiofs");
 
   private final Path directory;
   private final int maxOpen;
@@ -50,8 +51,11 @@ public final class OpenFiles implements AutoCloseable {
 
   /** Uses up to an eighth of the process's descriptors. The owner calls {@link #sweep} and {@link #close}. */
   public static OpenFiles in(Path directory) {
-    long limit = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system ? system.getMaxFileDescriptorCount() : 0;
-    return new OpenFiles(directory, Math.clamp(limit / 8, 0, MAX_OPEN), fileSystemOf(directory).equals("tmpfs"));
+    long limit = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+        ? system.getMaxFileDescriptorCount()
+        : 0;
+    return new OpenFiles(directory, Math.clamp(limit / 8, 0, MAX_OPEN),
+        fileSystemOf(directory).equals("tmpfs"));
   }
 
   /** Opens a file for each read, and so needs no care. */
@@ -86,7 +90,9 @@ public final class OpenFiles implements AutoCloseable {
    */
   public byte @Nullable [] read(String name, long offset, int maxLength, ReadMode mode) {
     int length = Math.min(maxLength, MAX_READ_BYTES);
-    byte[] bytes = NativeFile.SUPPORTED ? readNatively(name, offset, length, mode) : readPortably(name, offset, length, mode);
+    byte[] bytes = NativeFile.SUPPORTED
+        ? readNatively(name, offset, length, mode)
+        : readPortably(name, offset, length, mode);
     if (bytes == null && mode != ReadMode.BLOCKING) {
       throw new WouldBlockException();
     }

@@ -6,5 +6,12 @@ public enum ReadMode {
   /** One key of a batch, which must not delay the others. It may open a local file, but reads only what is in memory. */
   BATCHED,
   /** On an event loop. */
-  IMMEDIATE
+  IMMEDIATE;
+
+  private static final int MAX_READY_STEPS = 4096;
+
+  /** The entries and tombstones that one scan may pass. */
+  public long maxSteps() {
+    return this == BLOCKING ? Long.MAX_VALUE : MAX_READY_STEPS;
+  }
 }

@@ -1,5 +1,6 @@
 package io.pika.node.storage.image;
 
+import io.pika.node.storage.entry.Keys;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 

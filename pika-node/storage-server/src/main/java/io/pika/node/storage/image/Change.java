@@ -1,6 +1,7 @@
 package io.pika.node.storage.image;
 
 import io.pika.node.log.RecordView;
+import io.pika.node.storage.entry.Keys;
 import io.pika.node.storage.format.Spool;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -21,7 +22,8 @@ record Change(int slot, long sequence, Type type, ByteBuffer key, ByteBuffer val
   private static final List<Type> TYPES = List.of(Type.values());
 
   Change(int slot, long sequence, Type type, ByteBuffer key, ByteBuffer value) {
-    this(slot, sequence, type, key, value, Keys.word(key, 0), Keys.word(key, Long.BYTES), Keys.word(key, 2 * Long.BYTES));
+    this(slot, sequence, type, key, value, Keys.word(key, 0), Keys.word(key, Long.BYTES),
+        Keys.word(key, 2 * Long.BYTES));
   }
 
   /** The encoding is for sort runs, which do not outlive the process. */

@@ -2,6 +2,9 @@ package io.pika.node.storage.image;
 
 import static java.util.Objects.requireNonNull;
 
+import io.pika.node.storage.entry.Entry;
+import io.pika.node.storage.entry.EntryKind;
+import io.pika.node.storage.entry.SlotKey;
 import org.jspecify.annotations.Nullable;
 
 /** Reduces sorted changes to the entries of a layer: the newest effect on each key, and the deleted gaps. Forward only. */

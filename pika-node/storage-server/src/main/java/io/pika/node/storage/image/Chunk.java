@@ -6,6 +6,11 @@ import io.pika.node.storage.WouldBlockException;
 import io.pika.node.storage.cache.Access;
 import io.pika.node.storage.cache.BlockReader;
 import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.entry.Entry;
+import io.pika.node.storage.entry.Keys;
+import io.pika.node.storage.entry.Section;
+import io.pika.node.storage.entry.Sections;
+import io.pika.node.storage.entry.SlotKey;
 import io.pika.node.storage.file.ReadMode;
 import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.Spool;
@@ -42,7 +47,8 @@ final class Chunk implements AutoCloseable {
   private ByteBuffer values = Entry.NO_VALUE;
 
   /** A block that is not cached is downloaded with the whole range, or alone if that is null. */
-  Chunk(BlockStore blocks, BlockReader reader, IndexEntry indexed, BlockReader.@Nullable Range range, Access access) {
+  Chunk(BlockStore blocks, BlockReader reader, IndexEntry indexed, BlockReader.@Nullable Range range,
+      Access access) {
     this.blocks = blocks;
     this.reader = reader;
     this.indexed = indexed;
@@ -73,7 +79,9 @@ final class Chunk implements AutoCloseable {
     int number = sectionOf(index);
     Section.Rest rest = section(number).rest(index - entriesBefore(number));
     BlockRef block = section(number).valueBlock(rest.block(), indexed.block());
-    ByteBuffer value = head.valueLength() - Section.HEAD_BYTES > SectionWriter.VALUE_BLOCK_BYTES ? readAlone(head, block) : readShared(head, block, rest.offset());
+    ByteBuffer value = head.valueLength() - Section.HEAD_BYTES > SectionWriter.VALUE_BLOCK_BYTES
+        ? readAlone(head, block)
+        : readShared(head, block, rest.offset());
     return new Entry(head.key(), head.kind(), value, head.deletedBefore(), head.deletedAfter());
   }
 
@@ -96,7 +104,8 @@ final class Chunk implements AutoCloseable {
     if (offset + restBytes > values.limit()) {
       throw Section.invalid(block);
     }
-    return ByteBuffer.allocate(head.valueLength()).put(0, head.value(), 0, Section.HEAD_BYTES).put(Section.HEAD_BYTES, values, offset, restBytes);
+    return ByteBuffer.allocate(head.valueLength()).put(0, head.value(), 0, Section.HEAD_BYTES)
+        .put(Section.HEAD_BYTES, values, offset, restBytes);
   }
 
   /** The entry that has the raw byte at an offset. Its value may be cut. */
@@ -132,7 +141,10 @@ final class Chunk implements AutoCloseable {
   private Section section(int number) throws StorageException {
     Section section = decoded[number];
     if (section == null) {
-      section = sections == null ? readCached(Block.CHUNK, indexed.block(), raw -> Section.ofChunk(indexed, raw)) : keyBlock(sections, number);
+      section = sections == null
+          ? readCached(Block.CHUNK, indexed.block(),
+              raw -> Section.ofChunk(indexed.firstSlot(), indexed.block(), indexed.rawBytes(), raw))
+          : keyBlock(sections, number);
       decoded[number] = section;
     }
     return section;
@@ -143,7 +155,9 @@ final class Chunk implements AutoCloseable {
     BlockRef block = list.keyBlock(number, indexed.block());
     Parser parser = raw -> Section.ofKeyBlock(indexed.firstSlot(), block, raw);
     boolean steersSearches = Keys.mayBeCut(indexed.first().key()) || Keys.mayBeCut(indexed.last().key());
-    Section section = steersSearches ? readCached(Block.KEYS, block, parser) : parser.parse(readRaw(Block.KEYS, block));
+    Section section = steersSearches
+        ? readCached(Block.KEYS, block, parser)
+        : parser.parse(readRaw(Block.KEYS, block));
     if (section.size() != list.entriesBefore(number + 1) - list.entriesBefore(number)) {
       throw Section.invalid(block);
     }
@@ -156,11 +170,13 @@ final class Chunk implements AutoCloseable {
       blocks.countHit();
       return cached;
     }
-    if (blocks.mode() != ReadMode.BLOCKING && type == Block.CHUNK) {
+    if (type == Block.CHUNK && blocks.mode() != ReadMode.BLOCKING
+        && (blocks.mode() == ReadMode.IMMEDIATE || indexed.rawBytes() > MAX_HEAP_BYTES)) {
       throw new WouldBlockException();
     }
     if (blocks.mode() == ReadMode.BLOCKING && access.isHot() && indexed.rawBytes() <= MAX_HEAP_BYTES) {
-      return blocks.chunks().load(block, Section.class, () -> parser.parse(ByteBuffer.wrap(Keys.copy(readRaw(type, block)))));
+      return blocks.chunks().load(block, Section.class,
+          () -> parser.parse(ByteBuffer.wrap(Keys.copy(readRaw(type, block)))));
     }
     return parser.parse(readRaw(type, block));
   }
@@ -172,7 +188,11 @@ final class Chunk implements AutoCloseable {
   }
 
   private void read(Block type, BlockRef block, Spool out) throws StorageException {
-    reader.read(type, block, range != null && range.to() - range.from() <= BlockReader.MAX_GET_BYTES ? range : BlockReader.Range.of(block), access, out);
+    reader.read(type, block,
+        range != null && range.to() - range.from() <= BlockReader.MAX_GET_BYTES
+            ? range
+            : BlockReader.Range.of(block),
+        access, out);
   }
 
   private Spool newSpool(long expectedBytes) {

@@ -2,6 +2,8 @@ package io.pika.node.storage.image;
 
 import io.pika.core.rpc.StorageProto.ChunkRef;
 import io.pika.node.storage.StorageException;
+import io.pika.node.storage.entry.Entry;
+import io.pika.node.storage.entry.Section;
 import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.Spool;
 

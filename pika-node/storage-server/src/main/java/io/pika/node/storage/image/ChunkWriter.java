@@ -4,6 +4,9 @@ import com.google.protobuf.ByteString;
 import io.pika.core.rpc.StorageProto.ChunkRef;
 import io.pika.core.rpc.StorageProto.RangeDeletes;
 import io.pika.node.storage.StorageException;
+import io.pika.node.storage.entry.Entry;
+import io.pika.node.storage.entry.EntryKind;
+import io.pika.node.storage.entry.Keys;
 import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
 

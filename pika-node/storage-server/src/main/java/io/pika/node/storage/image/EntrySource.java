@@ -1,6 +1,8 @@
 package io.pika.node.storage.image;
 
 import io.pika.node.storage.StorageException;
+import io.pika.node.storage.entry.Entry;
+import io.pika.node.storage.entry.SlotKey;
 import org.jspecify.annotations.Nullable;
 
 /** One input of a merge, in the direction of its scan. It starts with {@link #skipTo}. Buffers are valid until it moves. One thread. */

@@ -1,5 +1,7 @@
 package io.pika.node.storage.image;
 
+import io.pika.node.storage.entry.Keys;
+import io.pika.node.storage.entry.SlotKey;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,14 +24,17 @@ final class Fences {
   Fences(List<IndexEntry> entries) {
     this.entries = entries;
     int margin = entries.size() < 4 ? 0 : Math.ceilDiv(entries.size(), 16);
-    prefix = entries.isEmpty() ? null : commonPrefix(entries.get(margin), entries.get(entries.size() - 1 - margin));
+    prefix = entries.isEmpty()
+        ? null
+        : commonPrefix(entries.get(margin), entries.get(entries.size() - 1 - margin));
     words = entries.stream().mapToLong(entry -> word(entry.last())).toArray();
   }
 
   private static @Nullable SlotKey commonPrefix(IndexEntry first, IndexEntry last) {
     int differsAt = Arrays.mismatch(first.lastKey(), last.lastKey());
     return first.lastSlot() == last.lastSlot()
-        ? SlotKey.of(first.lastSlot(), Arrays.copyOf(first.lastKey(), differsAt < 0 ? first.lastKey().length : differsAt))
+        ? SlotKey.of(first.lastSlot(),
+            Arrays.copyOf(first.lastKey(), differsAt < 0 ? first.lastKey().length : differsAt))
         : null;
   }
 
@@ -39,7 +44,9 @@ final class Fences {
       return key.slot() >= MAX_SLOT ? -1 : (long) key.slot() << 48 | Keys.word(key.key(), 0) >>> 16;
     }
     int prefixBytes = prefix.key().limit();
-    int order = key.slot() == prefix.slot() ? Keys.compareStart(key.key(), prefix.key()) : key.slot() - prefix.slot();
+    int order = key.slot() == prefix.slot()
+        ? Keys.compareStart(key.key(), prefix.key())
+        : key.slot() - prefix.slot();
     return order == 0 ? Keys.word(key.key(), prefixBytes) : order < 0 ? 0 : -1;
   }
 

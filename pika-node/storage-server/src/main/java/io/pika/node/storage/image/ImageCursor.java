@@ -3,6 +3,10 @@ package io.pika.node.storage.image;
 import static java.util.Objects.requireNonNull;
 
 import io.pika.node.storage.StorageException;
+import io.pika.node.storage.WouldBlockException;
+import io.pika.node.storage.entry.Entry;
+import io.pika.node.storage.entry.EntryKind;
+import io.pika.node.storage.entry.Keys;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +19,7 @@ public final class ImageCursor implements AutoCloseable {
   private final MergingIterator entries;
   private final Scan scan;
   private long remaining;
+  private long stepsLeft = Long.MAX_VALUE;
   private @Nullable Entry entry;
 
   ImageCursor(List<? extends EntrySource> sources, Scan scan, long maxEntries) {
@@ -23,8 +28,17 @@ public final class ImageCursor implements AutoCloseable {
     this.remaining = maxEntries;
   }
 
+  /** After so many entries and tombstones, {@link #next} throws a {@link WouldBlockException}. */
+  ImageCursor passingAtMost(long steps) {
+    stepsLeft = steps;
+    return this;
+  }
+
   public boolean next() throws StorageException {
     while (remaining > 0 && entries.next()) {
+      if (--stepsLeft < 0) {
+        throw new WouldBlockException();
+      }
       // A reverse scan starts at its exclusive bound.
       if (scan.isForward() || entries.key().compareTo(scan.to()) < 0) {
         entry = entries.newest();

@@ -6,6 +6,9 @@ import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.Access;
 import io.pika.node.storage.cache.BlockReader;
 import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.entry.EntryKind;
+import io.pika.node.storage.entry.Keys;
+import io.pika.node.storage.entry.SlotKey;
 import io.pika.node.storage.file.ReadMode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -63,7 +66,7 @@ public final class ImageReader {
       if (mayAffect(reader, target, target, hash)) {
         LayerSource source = new LayerSource(reader, Scan.ALL, Access.POINT, 0, maxValueBytes);
 
-  EntryKind kind = source.lookup(target);
+        EntryKind kind = lookUp(source, target);
         if (kind == EntryKind.PUT) {
           return new ImageCursor(List.of(source), Scan.ALL, 1);
         }
@@ -74,6 +77,15 @@ public final class ImageReader {
       }
     }
     return new ImageCursor(List.of(), Scan.ALL, 0);
+  }
+
+  private static EntryKind lookUp(LayerSource source, SlotKey target) throws StorageException {
+    try {
+      return source.lookup(target);
+    } catch (StorageException | RuntimeException e) {
+      source.close();
+      throw e;
+    }
   }
 
   /** Reads [from, to) in ascending order. A null bound is the end of the slot. */
@@ -103,17 +115,18 @@ public final class ImageReader {
     List<LayerReader> relevant = new ArrayList<>();
     for (Layer layer : layers) {
       LayerReader reader = new LayerReader(blocks, layer, Access.POINT, prefetch);
-      if (!filtered || mayAffect(reader, scan.from(), scan.to(), BloomFilter.collectionHash(scan.from().key()))) {
+      if (!filtered
+          || mayAffect(reader, scan.from(), scan.to(), BloomFilter.collectionHash(scan.from().key()))) {
         relevant.add(reader);
       }
     }
 
-  prefetchChunks(relevant, scan);
+    prefetchChunks(relevant, scan);
     return new ImageCursor(relevant.stream()
         .map(
-            layer -> new LayerSource(layer, scan, Access.SEEK, SCAN_READ_AHEAD_BYTES / relevant.size(), maxValueBytes))
-        .toList(),
-        scan, Long.MAX_VALUE);
+            layer -> new LayerSource(layer, scan, Access.SEEK, SCAN_READ_AHEAD_BYTES / relevant.size(),
+                maxValueBytes))
+        .toList(), scan, Long.MAX_VALUE).passingAtMost(blocks.mode().maxSteps());
   }
 
   /** Reads the whole table without filling the caches. */
@@ -148,7 +161,8 @@ public final class ImageReader {
     return layers.stream()
         .map(layer -> new LayerSource(new LayerReader(blocks, layer, Access.BULK), scan, Access.BULK,
             Math.clamp((long) (layer.getRawBytes() / total * BULK_READ_AHEAD_BYTES), 4 * Chunk.TARGET_BYTES,
-                BlockReader.MAX_GET_BYTES), maxValueBytes))
+                BlockReader.MAX_GET_BYTES),
+            maxValueBytes))
         .toList();
   }
 
@@ -182,7 +196,8 @@ public final class ImageReader {
   }
 
   /** One chunk decides: a range that extends past it includes its last key. */
-  private static boolean mayAffect(LayerReader layer, SlotKey from, SlotKey to, int hash) throws StorageException {
+  private static boolean mayAffect(LayerReader layer, SlotKey from, SlotKey to, int hash)
+      throws StorageException {
     IndexEntry chunk = layer.chunkFrom(from);
     return chunk != null && (chunk.mayContain(to, hash) || chunk.mayDelete(from, to));
   }
@@ -221,7 +236,8 @@ public final class ImageReader {
     for (LayerReader layer : relevant) {
       IndexCursor index = new IndexCursor(layer, scan);
       IndexEntry chunk = index.seek(scan.start());
-      if (chunk != null && !scan.endsBefore(scan.near(chunk)) && chunk.rawBytes() <= Chunk.MAX_HEAP_BYTES && !blocks.isCached(chunk.block())) {
+      if (chunk != null && !scan.endsBefore(scan.near(chunk)) && chunk.rawBytes() <= Chunk.MAX_HEAP_BYTES
+          && !blocks.isCached(chunk.block())) {
         reads.add(() -> {
           try (Chunk first = index.read(Access.SEEK, 0)) {
             return first.stepsTo(scan.start(), scan);

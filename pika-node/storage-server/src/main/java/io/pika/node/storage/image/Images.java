@@ -10,6 +10,7 @@ import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.Access;
 import io.pika.node.storage.cache.BlockReader;
 import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.entry.SlotKey;
 import io.pika.node.storage.format.Block;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.pika.node.storage.image;
 
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.Access;
+import io.pika.node.storage.entry.Keys;
+import io.pika.node.storage.entry.SlotKey;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +50,10 @@ final class IndexCursor {
   Chunk read(Access access, long readAheadBytes) {
     Frame leaf = path.getLast();
     return layer.chunk(leaf.node().get(leaf.steps(), scan),
-        readAheadBytes == ONLY_NEEDED_BLOCKS ? null : leaf.node().readAhead(leaf.steps(), scan, readAheadBytes), access);
+        readAheadBytes == ONLY_NEEDED_BLOCKS
+            ? null
+            : leaf.node().readAhead(leaf.steps(), scan, readAheadBytes),
+        access);
   }
 
   private void step() {

@@ -6,6 +6,9 @@ import io.pika.core.rpc.StorageProto.ChunkRef;
 import io.pika.core.rpc.StorageProto.IndexPageRef;
 import io.pika.core.rpc.StorageProto.RangeDeletes;
 import io.pika.node.storage.StorageException;
+import io.pika.node.storage.entry.Entry;
+import io.pika.node.storage.entry.Keys;
+import io.pika.node.storage.entry.SlotKey;
 import org.jspecify.annotations.Nullable;
 
 /** A chunk or a lower index page, in less memory than its message takes. The keys are bounds: see {@link Keys#mayBeCut}. */
@@ -17,7 +20,8 @@ record IndexEntry(BlockRef block, int firstSlot, byte[] firstKey, int lastSlot, 
   static IndexEntry of(ChunkRef chunk, BlockRef block) {
     return new IndexEntry(block, chunk.getSlot(), chunk.getFirstKey().toByteArray(), chunk.getSlot(),
         chunk.getLastKey().toByteArray(), chunk.getRawBytes(), chunk.getFilter().toByteArray(),
-        chunk.getHasTombstones(), chunk.hasRangeDeletes() ? chunk.getRangeDeletes() : null, chunk.getSections().toByteArray());
+        chunk.getHasTombstones(), chunk.hasRangeDeletes() ? chunk.getRangeDeletes() : null,
+        chunk.getSections().toByteArray());
   }
 
   static IndexEntry of(IndexPageRef page, BlockRef block) {
@@ -28,7 +32,8 @@ record IndexEntry(BlockRef block, int firstSlot, byte[] firstKey, int lastSlot, 
   ChunkRef toChunkRef() {
     ChunkRef.Builder chunk = ChunkRef.newBuilder().setBlock(block).setSlot(firstSlot)
         .setFirstKey(ByteString.copyFrom(firstKey)).setLastKey(ByteString.copyFrom(lastKey))
-        .setRawBytes((int) rawBytes).setFilter(ByteString.copyFrom(filter)).setHasTombstones(hasTombstones).setSections(ByteString.copyFrom(sections));
+        .setRawBytes((int) rawBytes).setFilter(ByteString.copyFrom(filter)).setHasTombstones(hasTombstones)
+        .setSections(ByteString.copyFrom(sections));
     return (rangeDeletes == null ? chunk : chunk.setRangeDeletes(rangeDeletes)).build();
   }
 
@@ -76,7 +81,8 @@ record IndexEntry(BlockRef block, int firstSlot, byte[] firstKey, int lastSlot, 
     for (int i = 0; i < chunk.size(); i++) {
       Entry entry = chunk.wholeEntry(i);
       SlotKey key = entry.key();
-      if (!mayContain(key, BloomFilter.hash(key.key())) || (i > 0 && chunk.entry(i - 1).key().compareTo(key) >= 0)
+      if (!mayContain(key, BloomFilter.hash(key.key()))
+          || (i > 0 && chunk.entry(i - 1).key().compareTo(key) >= 0)
           || (hasSections() && chunk.stepsTo(key, Scan.ALL) != i)) {
         return false;
       }

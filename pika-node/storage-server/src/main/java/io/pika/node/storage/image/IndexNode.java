@@ -7,11 +7,13 @@ import io.pika.core.rpc.StorageProto.IndexPage;
 import io.pika.core.rpc.StorageProto.IndexPageRef;
 import io.pika.node.storage.cache.BlockReader;
 import io.pika.node.storage.cache.MemoryCache;
+import io.pika.node.storage.entry.SlotKey;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A decoded index page. The entries of a leaf are chunks. */
-record IndexNode(List<IndexEntry> entries, Fences fences, boolean isLeaf, int heapBytes) implements MemoryCache.Value {
+record IndexNode(List<IndexEntry> entries, Fences fences, boolean isLeaf,
+    int heapBytes) implements MemoryCache.Value {
   static IndexNode of(IndexPage page) {
     List<IndexEntry> entries = new ArrayList<>(page.getChunksCount() + page.getPagesCount());
     int nameBytes = 0;

@@ -11,6 +11,8 @@ import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.Access;
 import io.pika.node.storage.cache.BlockReader;
 import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.entry.Keys;
+import io.pika.node.storage.entry.SlotKey;
 import io.pika.node.storage.file.ReadMode;
 import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.Spool;
@@ -113,7 +115,7 @@ final class LayerReader {
     while (node != null && !node.isLeaf()) {
       int low = node.fences().countBefore(key);
 
-  if (low == node.entries().size()) {
+      if (low == node.entries().size()) {
         return true;
       }
       node = blocks.indexPages().find(node.entries().get(low).block(), IndexNode.class);

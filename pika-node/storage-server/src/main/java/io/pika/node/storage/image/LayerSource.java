@@ -5,6 +5,11 @@ import static java.util.Objects.requireNonNull;
 import io.pika.core.rpc.StorageProto.BlockRef;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.Access;
+import io.pika.node.storage.entry.Entry;
+import io.pika.node.storage.entry.EntryKind;
+import io.pika.node.storage.entry.Keys;
+import io.pika.node.storage.entry.Section;
+import io.pika.node.storage.entry.SlotKey;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +116,9 @@ final class LayerSource implements EntrySource {
       // The head of a large value is not worth its download.
       boolean onlyKeyBlock = !wantsValues && block.getLength() > Chunk.MAX_HEAP_BYTES;
       chunk = index.read(access == Access.SEEK && consumedBytes > 0 ? Access.SCAN : access,
-          onlyKeyBlock ? IndexCursor.ONLY_NEEDED_BLOCKS : Math.min(maxReadAheadBytes, READ_AHEAD_FACTOR * consumedBytes));
+          onlyKeyBlock
+              ? IndexCursor.ONLY_NEEDED_BLOCKS
+              : Math.min(maxReadAheadBytes, READ_AHEAD_FACTOR * consumedBytes));
       consumedBytes += block.getLength();
     }
     return chunk;

@@ -6,6 +6,8 @@ import io.pika.core.rpc.StorageProto.Layer;
 import io.pika.core.rpc.StorageProto.Pack;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.entry.Entry;
+import io.pika.node.storage.entry.EntryKind;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -38,14 +40,17 @@ final class LayerWriter implements AutoCloseable {
   }
 
   private ChunkWriter newChunk() {
-    return new ChunkWriter(writesSections ? new SectionWriter(blocks, packs) : new ChunkContent.SingleBlock(blocks.newSpool(), packs));
+    return new ChunkWriter(writesSections
+        ? new SectionWriter(blocks, packs)
+        : new ChunkContent.SingleBlock(blocks.newSpool(), packs));
   }
 
   /** Merges sources, newest first, and closes them. */
   void addAll(List<? extends EntrySource> sources, Tombstones tombstones, Cancellation cancellation)
       throws StorageException {
     // A chunk of an earlier version is written again, which is how an image is converted.
-    Predicate<IndexEntry> reusable = old -> (old.hasSections() || !writesSections) && old.rawBytes() >= MIN_REUSED_BYTES && packs.canReuse(old.block())
+    Predicate<IndexEntry> reusable = old -> (old.hasSections() || !writesSections)
+        && old.rawBytes() >= MIN_REUSED_BYTES && packs.canReuse(old.block())
         && (tombstones == Tombstones.KEEP || !old.hasTombstones());
     try (MergingIterator input = new MergingIterator(sources, Scan.ALL)) {
       for (long keys = 0; input.next(); keys++) {

@@ -6,6 +6,10 @@ import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.Access;
 import io.pika.node.storage.cache.BlockReader;
 import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.entry.Entry;
+import io.pika.node.storage.entry.EntryKind;
+import io.pika.node.storage.entry.Keys;
+import io.pika.node.storage.entry.SlotKey;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +77,8 @@ final class LiveBytes implements AutoCloseable {
     }
     if (loaded == null || !loadedBlock.equals(chunk.block())) {
       closeChunk();
-      loaded = layer.chunk(chunk, chunk.rawBytes() > Chunk.MAX_HEAP_BYTES ? null : BlockReader.Range.of(chunk.block()), Access.BULK);
+      loaded = layer.chunk(chunk,
+          chunk.rawBytes() > Chunk.MAX_HEAP_BYTES ? null : BlockReader.Range.of(chunk.block()), Access.BULK);
       loadedBlock = chunk.block();
     }
     Entry entry = loaded.entryAtByte(offset);

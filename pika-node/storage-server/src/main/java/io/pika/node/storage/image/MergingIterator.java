@@ -3,6 +3,9 @@ package io.pika.node.storage.image;
 import static java.util.Objects.requireNonNull;
 
 import io.pika.node.storage.StorageException;
+import io.pika.node.storage.entry.Entry;
+import io.pika.node.storage.entry.EntryKind;
+import io.pika.node.storage.entry.SlotKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

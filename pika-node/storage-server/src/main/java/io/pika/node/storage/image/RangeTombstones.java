@@ -1,5 +1,7 @@
 package io.pika.node.storage.image;
 
+import io.pika.node.storage.entry.Keys;
+import io.pika.node.storage.entry.SlotKey;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;

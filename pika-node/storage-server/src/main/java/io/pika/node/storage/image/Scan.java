@@ -1,5 +1,6 @@
 package io.pika.node.storage.image;
 
+import io.pika.node.storage.entry.SlotKey;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -6,6 +6,10 @@ import io.pika.core.rpc.StorageProto.BlockRef;
 import io.pika.core.rpc.StorageProto.ChunkRef;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.entry.Entry;
+import io.pika.node.storage.entry.Keys;
+import io.pika.node.storage.entry.Section;
+import io.pika.node.storage.entry.Sections;
 import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.Spool;
 import java.nio.ByteBuffer;
@@ -82,7 +86,8 @@ final class SectionWriter implements ChunkContent {
 
   private void endSection() throws StorageException {
     endValueBlock();
-    ByteBuffer header = ByteBuffer.allocate(Character.BYTES + valueBlocks.size() * Section.VALUE_BLOCK_BYTES).putChar((char) valueBlocks.size());
+    ByteBuffer header = ByteBuffer.allocate(Character.BYTES + valueBlocks.size() * Section.VALUE_BLOCK_BYTES)
+        .putChar((char) valueBlocks.size());
     valueBlocks.forEach(block -> Sections.putBlock(block, requireNonNull(first).getOffset(), header));
     try (Spool content = blocks.newSpool()) {
       content.expect((long) header.capacity() + entries.size());
@@ -109,7 +114,8 @@ final class SectionWriter implements ChunkContent {
     BlockRef start = requireNonNull(first);
     BlockRef last = finished.getLast().block();
     chunk.setSections(Sections.encode(finished, start.getOffset()))
-        .setBlock(start.toBuilder().clearChecksum().setLength((int) (last.getOffset() + last.getLength() - start.getOffset())));
+        .setBlock(start.toBuilder().clearChecksum()
+            .setLength((int) (last.getOffset() + last.getLength() - start.getOffset())));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.pika.node.storage.read;
 
 import io.pika.node.storage.TableReads.Direction;
-import io.pika.node.storage.image.Keys;
+import io.pika.node.storage.entry.Keys;
 import java.nio.ByteBuffer;
 
 /** The keys in [from, to) of a scan, in buffers at position 0. */

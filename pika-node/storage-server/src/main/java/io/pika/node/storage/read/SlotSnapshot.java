@@ -23,11 +23,13 @@ final class SlotSnapshot implements AutoCloseable {
   private final ImageReader image;
   private final ReadMode mode;
   private final At at;
+  private long steps;
   private final List<TailSegment> segments;
   /** Newest first. */
   private final List<TailRun> runs = new ArrayList<>();
 
-  SlotSnapshot(StoredTable table, Manifest manifest, ImageReader image, ReadMode mode, At at, List<TailSegment> segments) {
+  SlotSnapshot(StoredTable table, Manifest manifest, ImageReader image, ReadMode mode, At at,
+      List<TailSegment> segments) {
     this.mode = mode;
     this.table = table;
     this.manifest = manifest;
@@ -89,6 +91,13 @@ final class SlotSnapshot implements AutoCloseable {
       }
     }
     return null;
+  }
+
+  /** Counts an entry that a scan has passed, which need not have become a row. */
+  void step() {
+    if (++steps > mode.maxSteps()) {
+      throw new WouldBlockException();
+    }
   }
 
   /** The oldest segment may start before the end of the image. */

@@ -70,6 +70,7 @@ final class SnapshotScan implements AutoCloseable {
 
   private void advance(TailRun.Cursor cursor) {
     for (TailEntry entry = cursor.next(); entry != null; entry = cursor.next()) {
+      snapshot.step();
       if (snapshot.isAfterImage(entry)) {
         tail.add(new Head(entry, cursor));
         return;
@@ -84,6 +85,7 @@ final class SnapshotScan implements AutoCloseable {
       if (deleted == null) {
         return;
       }
+      snapshot.step();
       openImage(range.after(deleted));
     }
     close();

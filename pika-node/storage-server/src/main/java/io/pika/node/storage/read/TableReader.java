@@ -153,7 +153,9 @@ public final class TableReader implements AutoCloseable {
     List<TailSegment> segments = manifest == null ? null : tail.tryAcquire(manifest, at.walOffset());
     return manifest == null || segments == null
         ? null
-        : new SlotSnapshot(stored, manifest, new ImageReader(blocks.reading(mode), manifest.getImage()).wanting(rows.maxValueBytes()), mode, at, segments);
+        : new SlotSnapshot(stored, manifest,
+            new ImageReader(blocks.reading(mode), manifest.getImage()).wanting(rows.maxValueBytes()), mode,
+            at, segments);
   }
 
   /** Adds one row whose value is the next uploaded records. */
@@ -205,7 +207,8 @@ public final class TableReader implements AutoCloseable {
   }
 
   private SlotSnapshot open(Manifest manifest, At at, int maxValueBytes) throws StorageException {
-    return new SlotSnapshot(table.get(), manifest, new ImageReader(blocks, manifest.getImage()).wanting(maxValueBytes), ReadMode.BLOCKING, at,
+    return new SlotSnapshot(table.get(), manifest,
+        new ImageReader(blocks, manifest.getImage()).wanting(maxValueBytes), ReadMode.BLOCKING, at,
         tail.acquire(table.get(), manifest, at.walOffset()));
   }
 

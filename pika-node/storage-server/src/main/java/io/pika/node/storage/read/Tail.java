@@ -161,7 +161,7 @@ final class Tail {
         removed.forEach(TailSegment::release);
       } finally {
 
-  indexing.unlock();
+        indexing.unlock();
       }
     }
   }

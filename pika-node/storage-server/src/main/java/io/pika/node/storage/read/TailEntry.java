@@ -1,8 +1,8 @@
 package io.pika.node.storage.read;
 
 import io.pika.node.log.RecordView;
+import io.pika.node.storage.entry.Keys;
 import io.pika.node.storage.format.Spool;
-import io.pika.node.storage.image.Keys;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.pika.node.storage.read;
 
 import io.pika.node.storage.TableReads.At;
 import io.pika.node.storage.TableReads.Direction;
+import io.pika.node.storage.entry.Keys;
 import io.pika.node.storage.format.Spool;
 import io.pika.node.storage.image.BloomFilter;
-import io.pika.node.storage.image.Keys;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -31,7 +31,8 @@ final class TailRun implements AutoCloseable {
   /** Sorts both lists and copies them to the spool, which it then owns. */
   TailRun(Spool spool, List<TailEntry> pointEntries, List<TailEntry> rangeEntries) {
     this.spool = spool;
-    filter = BloomFilter.build(pointEntries.stream().mapToInt(entry -> BloomFilter.hash(entry.key())).toArray());
+    filter = BloomFilter
+        .build(pointEntries.stream().mapToInt(entry -> BloomFilter.hash(entry.key())).toArray());
     points = write(spool, pointEntries);
     ranges = write(spool, rangeEntries);
     entries = spool.content();

@@ -21,7 +21,8 @@ final class DirectReads implements LocalStorage {
   }
 
   @Override
-  public TableReads.@Nullable Row get(int table, int minWalRecovery, TableReads.At at, byte[] key, int maxValueBytes) {
+  public TableReads.@Nullable Row get(int table, int minWalRecovery, TableReads.At at, byte[] key,
+      int maxValueBytes) {
     TableReader reader = tables.find(table, minWalRecovery);
     if (reader == null) {
       return TableReads.Row.NOT_READY;
@@ -36,13 +37,15 @@ final class DirectReads implements LocalStorage {
   }
 
   @Override
-  public TableReads.@Nullable Page scan(int table, int minWalRecovery, TableReads.At at, TableReads.Range range, TableReads.Limits limits) {
+  public TableReads.@Nullable Page scan(int table, int minWalRecovery, TableReads.At at,
+      TableReads.Range range, TableReads.Limits limits) {
     TableReader reader = tables.find(table, minWalRecovery);
     if (reader == null) {
       return null;
     }
     RowList found = RowList.forScan(limits);
-    boolean complete = reader.scanReady(at, new KeyRange(ByteBuffer.wrap(range.from()), ByteBuffer.wrap(range.to()), range.direction()), found);
+    boolean complete = reader.scanReady(at,
+        new KeyRange(ByteBuffer.wrap(range.from()), ByteBuffer.wrap(range.to()), range.direction()), found);
     if (!complete && found.isEmpty()) {
       return null;
     }

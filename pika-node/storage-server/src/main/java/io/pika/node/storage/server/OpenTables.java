@@ -107,7 +107,9 @@ final class OpenTables {
         || handle.walRecovery != WalGroup.Recovery.of(options.topology().config(), table).number()) {
       return null;
     }
-    return requireNonNull(handle.stored.get()).storage().equals(requireNonNull(table.serverless()).storage()) ? handle.reader : null;
+    return requireNonNull(handle.stored.get()).storage().equals(requireNonNull(table.serverless()).storage())
+        ? handle.reader
+        : null;
   }
 
   /** A branch that is still being created has no manifest yet, and would look empty. */

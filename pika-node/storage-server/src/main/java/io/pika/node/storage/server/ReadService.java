@@ -262,9 +262,12 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
     }
   }
 
-  private static void addReady(TableReader reader, ReadHeader header, List<ByteBuffer> keys, RowEncoder out) throws StorageException {
-    RowList found = RowList.forGet(new TableReads.Limits(MAX_READY_KEYS, Math.min(header.getEnoughBytes(), MAX_READY_BYTES), header.getMaxValueBytes()));
-    reader.getReady(new At(header.getSlot(), header.getWalOffset()), keys.subList(0, Math.min(keys.size(), MAX_READY_KEYS)), ReadMode.BATCHED, found, found::skip);
+  private static void addReady(TableReader reader, ReadHeader header, List<ByteBuffer> keys, RowEncoder out)
+      throws StorageException {
+    RowList found = RowList.forGet(new TableReads.Limits(MAX_READY_KEYS,
+        Math.min(header.getEnoughBytes(), MAX_READY_BYTES), header.getMaxValueBytes()));
+    reader.getReady(new At(header.getSlot(), header.getWalOffset()),
+        keys.subList(0, Math.min(keys.size(), MAX_READY_KEYS)), ReadMode.BATCHED, found, found::skip);
     for (TableReads.Row row : found.rows) {
       out.add(row);
     }
@@ -371,7 +374,9 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
     FunctionCounter.builder("pika_storage_reads", reads, LongAdder::sum)
         .description("Attaches, batches of gets and pages of scans").register(registry);
     FunctionCounter.builder("pika_storage_direct_reads", direct, DirectReads::count)
-        .description("Lookups and pages of scans that a standalone server's commands made on their own thread").register(registry);
+        .description(
+            "Lookups and pages of scans that a standalone server's commands made on their own thread")
+        .register(registry);
     FunctionCounter.builder("pika_storage_read_errors", errors, LongAdder::sum)
         .description("Reads that failed or were refused").register(registry);
     FunctionCounter.builder("pika_storage_read_seconds", readNanos, nanos -> nanos.sum() / 1e9)

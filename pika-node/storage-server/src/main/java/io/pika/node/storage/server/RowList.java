@@ -45,7 +45,8 @@ final class RowList implements RowSink {
       throw new WouldBlockException();
     }
     bytes += key.limit() + valueBytes;
-    rows.add(new TableReads.Row(keepsKeys ? copy(key, key.limit()) : NO_KEY, copy(value, valueBytes), valueLength));
+    rows.add(new TableReads.Row(keepsKeys ? copy(key, key.limit()) : NO_KEY, copy(value, valueBytes),
+        valueLength));
   }
 
   private static byte[] copy(ByteBuffer source, int length) {

@@ -118,7 +118,8 @@ public final class StorageServer implements Role {
         () -> FreeSpace.of(options.directory()));
     var context = new StoredTable.Context(options.clusterId(),
         new BlockStore(objects, cache, Math.min(options.cacheBytes(), Runtime.getRuntime().maxMemory() / 6),
-            prefetch, storeFiles).withKeys(options.keys()).atLevel(() -> options.topology().config().featureLevel())
+            prefetch, storeFiles).withKeys(options.keys())
+            .atLevel(() -> options.topology().config().featureLevel())
             .replicaWhile(() -> options.topology().config().role().kind() == RegionRole.Kind.STANDBY),
         new ManifestCache(), admission);
     tables = new TableScheduler(options, context, probe, meter);
@@ -240,10 +241,14 @@ public final class StorageServer implements Role {
         .description("Reads served by the disk cache").register(registry);
     FunctionCounter.builder("pika_storage_cache_misses", cache, DiskCache::misses)
         .description("Reads that went to the object store").register(registry);
-    FunctionCounter.builder("pika_storage_file_read_bytes", this, server -> server.files().mapToLong(OpenFiles::readBytes).sum())
-        .description("Bytes read from the disk cache, and in place from a directory store").register(registry);
+    FunctionCounter
+        .builder("pika_storage_file_read_bytes", this,
+            server -> server.files().mapToLong(OpenFiles::readBytes).sum())
+        .description("Bytes read from the disk cache, and in place from a directory store")
+        .register(registry);
     Gauge.builder("pika_storage_open_files", () -> files().mapToInt(OpenFiles::count).sum())
-        .description("Files of the disk cache and of a directory store that are kept open").register(registry);
+        .description("Files of the disk cache and of a directory store that are kept open")
+        .register(registry);
   }
 
   private Stream<OpenFiles> files() {

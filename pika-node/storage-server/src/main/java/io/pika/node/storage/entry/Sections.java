@@ -1,4 +1,4 @@
-package io.pika.node.storage.image;
+package io.pika.node.storage.entry;
 
 import com.google.protobuf.ByteString;
 import io.pika.core.rpc.StorageProto.BlockRef;
@@ -15,9 +15,9 @@ import java.util.List;
  *
  * The prefix and a separator together are greater than the keys of the sections before, and not greater than the first key of their own.
  */
-final class Sections {
+public final class Sections {
   /** Keys with a longer common prefix stay in one section. */
-  static final int MAX_SEPARATOR_BYTES = 128;
+  public static final int MAX_SEPARATOR_BYTES = 128;
 
   private static final int HEADER_BYTES = Character.BYTES + 1;
   private static final int FIXED_BYTES = Section.VALUE_BLOCK_BYTES + Character.BYTES + 1;
@@ -26,49 +26,54 @@ final class Sections {
   private final int fixedAt;
 
   /** A finished key block. The separator is empty for the first. */
-  record Written(BlockRef block, int entriesToEnd, ByteBuffer separator) {}
+  public record Written(BlockRef block, int entriesToEnd, ByteBuffer separator) {}
 
-  Sections(byte[] encoded) {
+  public Sections(byte[] encoded) {
     list = ByteBuffer.wrap(encoded);
     fixedAt = HEADER_BYTES + Byte.toUnsignedInt(encoded[Character.BYTES]);
   }
 
-  static ByteString encode(List<Written> sections, long chunkOffset) {
+  public static ByteString encode(List<Written> sections, long chunkOffset) {
     ByteBuffer last = sections.getLast().separator();
     int differsAt = sections.get(Math.min(1, sections.size() - 1)).separator().mismatch(last);
     int prefixBytes = differsAt < 0 ? last.limit() : differsAt;
-    ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + sections.size() * (FIXED_BYTES + MAX_SEPARATOR_BYTES));
+    ByteBuffer out = ByteBuffer
+        .allocate(HEADER_BYTES + sections.size() * (FIXED_BYTES + MAX_SEPARATOR_BYTES));
     out.putChar((char) sections.size()).put((byte) prefixBytes).put(last.slice(0, prefixBytes));
     for (Written section : sections) {
-      putBlock(section.block(), chunkOffset, out).putChar((char) section.entriesToEnd()).put((byte) Math.max(0, section.separator().limit() - prefixBytes));
+      putBlock(section.block(), chunkOffset, out).putChar((char) section.entriesToEnd())
+          .put((byte) Math.max(0, section.separator().limit() - prefixBytes));
     }
-    sections.stream().skip(1).forEach(section -> out.put(section.separator().duplicate().position(prefixBytes)));
+    sections.stream().skip(1)
+        .forEach(section -> out.put(section.separator().duplicate().position(prefixBytes)));
     return ByteString.copyFrom(out.flip());
   }
 
-  static ByteBuffer putBlock(BlockRef block, long chunkOffset, ByteBuffer out) {
-    return out.putInt((int) (block.getOffset() - chunkOffset)).putInt(block.getLength()).putInt(block.getChecksum());
+  public static ByteBuffer putBlock(BlockRef block, long chunkOffset, ByteBuffer out) {
+    return out.putInt((int) (block.getOffset() - chunkOffset)).putInt(block.getLength())
+        .putInt(block.getChecksum());
   }
 
-  static BlockRef blockAt(ByteBuffer bytes, int at, BlockRef chunk) {
+  public static BlockRef blockAt(ByteBuffer bytes, int at, BlockRef chunk) {
     return BlockRef.newBuilder().setObject(chunk.getObject()).setOffset(chunk.getOffset() + bytes.getInt(at))
-        .setLength(bytes.getInt(at + Integer.BYTES)).setChecksum(bytes.getInt(at + 2 * Integer.BYTES)).build();
+        .setLength(bytes.getInt(at + Integer.BYTES)).setChecksum(bytes.getInt(at + 2 * Integer.BYTES))
+        .build();
   }
 
-  int count() {
+  public int count() {
     return list.getChar(0);
   }
 
-  BlockRef keyBlock(int section, BlockRef chunk) {
+  public BlockRef keyBlock(int section, BlockRef chunk) {
     return blockAt(list, fixedAt + section * FIXED_BYTES, chunk);
   }
 
   /** The number of entries before a section, which may be the one after the last. */
-  int entriesBefore(int section) {
+  public int entriesBefore(int section) {
     return section == 0 ? 0 : list.getChar(fixedAt + (section - 1) * FIXED_BYTES + Section.VALUE_BLOCK_BYTES);
   }
 
-  int ofEntry(int index) {
+  public int ofEntry(int index) {
     int section = 0;
     while (entriesBefore(section + 1) <= index) {
       section++;
@@ -77,7 +82,7 @@ final class Sections {
   }
 
   /** The only section that can have a key of the chunk's slot. */
-  int ofKey(ByteBuffer key) {
+  public int ofKey(ByteBuffer key) {
     int prefixBytes = fixedAt - HEADER_BYTES;
     int order = Keys.compareStart(key, list.slice(HEADER_BYTES, prefixBytes));
     if (order != 0) {

@@ -1,7 +1,7 @@
-package io.pika.node.storage.image;
+package io.pika.node.storage.entry;
 
 /** What a layer says about a key. */
-enum EntryKind {
+public enum EntryKind {
   PUT, DELETE,
   /** Older layers decide. As an entry, it marks the exclusive end of a deleted range. */
   NONE

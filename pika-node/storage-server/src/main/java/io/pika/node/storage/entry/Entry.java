@@ -1,4 +1,4 @@
-package io.pika.node.storage.image;
+package io.pika.node.storage.entry;
 
 import java.nio.ByteBuffer;
 
@@ -8,26 +8,27 @@ import java.nio.ByteBuffer;
  *
  * @param value all of it, or its first {@link Section#HEAD_BYTES} if the reader wants no more
  */
-record Entry(SlotKey key, EntryKind kind, ByteBuffer value, int valueLength, boolean deletedBefore, boolean deletedAfter) {
-  static final ByteBuffer NO_VALUE = ByteBuffer.allocate(0);
+public record Entry(SlotKey key, EntryKind kind, ByteBuffer value, int valueLength, boolean deletedBefore,
+    boolean deletedAfter) {
+  public static final ByteBuffer NO_VALUE = ByteBuffer.allocate(0);
 
-  Entry(SlotKey key, EntryKind kind, ByteBuffer value, boolean deletedBefore, boolean deletedAfter) {
+  public Entry(SlotKey key, EntryKind kind, ByteBuffer value, boolean deletedBefore, boolean deletedAfter) {
     this(key, kind, value, value.limit(), deletedBefore, deletedAfter);
   }
 
-  static Entry put(SlotKey key, ByteBuffer value) {
+  public static Entry put(SlotKey key, ByteBuffer value) {
     return new Entry(key, EntryKind.PUT, value, false, false);
   }
 
   /** Whether it says no more than the gaps around it. */
-  boolean isRedundant() {
+  public boolean isRedundant() {
     return deletedBefore == deletedAfter && kind == (deletedBefore ? EntryKind.DELETE : EntryKind.NONE);
   }
 
-  boolean isCut() { return value.limit() < valueLength; }
+  public boolean isCut() { return value.limit() < valueLength; }
 
   /** Its share of a chunk's raw bytes, in any version. */
-  long rawBytes() {
+  public long rawBytes() {
     return 2L * Integer.BYTES + key.key().limit() + valueLength;
   }
 }

@@ -1,22 +1,22 @@
-package io.pika.node.storage.image;
+package io.pika.node.storage.entry;
 
 import java.nio.ByteBuffer;
 
 /** A position in a table, ordered by slot and then by key. */
-record SlotKey(int slot, ByteBuffer key) implements Comparable<SlotKey> {
-  static final SlotKey MIN = startOf(0);
-  static final SlotKey MAX = startOf(Integer.MAX_VALUE);
+public record SlotKey(int slot, ByteBuffer key) implements Comparable<SlotKey> {
+  public static final SlotKey MIN = startOf(0);
+  public static final SlotKey MAX = startOf(Integer.MAX_VALUE);
 
-  static SlotKey of(int slot, byte[] key) {
+  public static SlotKey of(int slot, byte[] key) {
     return new SlotKey(slot, ByteBuffer.wrap(key));
   }
 
-  static SlotKey startOf(int slot) {
+  public static SlotKey startOf(int slot) {
     return of(slot, new byte[0]);
   }
 
   /** Whether this is certainly greater than the key behind a bound of the index. */
-  boolean isAfter(SlotKey bound) {
+  public boolean isAfter(SlotKey bound) {
     return slot != bound.slot ? slot > bound.slot : Keys.isAfter(key, bound.key);
   }
 

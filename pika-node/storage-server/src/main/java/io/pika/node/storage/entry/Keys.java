@@ -1,4 +1,4 @@
-package io.pika.node.storage.image;
+package io.pika.node.storage.entry;
 
 import java.nio.ByteBuffer;
 
@@ -20,7 +20,7 @@ public final class Keys {
   }
 
   /** Like {@link #compare}, but 0 for any key that starts with the prefix. */
-  static int compareStart(ByteBuffer key, ByteBuffer prefix) {
+  public static int compareStart(ByteBuffer key, ByteBuffer prefix) {
     int at = key.mismatch(prefix);
     if (at < 0 || at == prefix.limit()) {
       return 0;
@@ -29,7 +29,7 @@ public final class Keys {
   }
 
   /** Eight bytes of a key, big-endian and padded with zeros. */
-  static long word(ByteBuffer key, int from) {
+  public static long word(ByteBuffer key, int from) {
     if (from + Long.BYTES <= key.limit()) {
       return key.getLong(from);
     }
@@ -40,48 +40,48 @@ public final class Keys {
     return word;
   }
 
-  static byte[] copy(ByteBuffer bytes) {
+  public static byte[] copy(ByteBuffer bytes) {
     byte[] copy = new byte[bytes.limit()];
     bytes.get(0, copy);
     return copy;
   }
 
   /** What the index keeps of a key. */
-  static byte[] bound(ByteBuffer key) {
+  public static byte[] bound(ByteBuffer key) {
     return copy(key.slice(0, Math.min(key.limit(), BOUND_BYTES)));
   }
 
   /** Whether a bound may be shorter than its key. A layer can have chunks of both versions. */
-  static boolean mayBeCut(ByteBuffer bound) {
+  public static boolean mayBeCut(ByteBuffer bound) {
     return bound.limit() == BOUND_BYTES || bound.limit() == VERSION_1_BOUND_BYTES;
   }
 
   /** Whether only the whole key behind a bound can tell its order to another key. */
-  static boolean isAmbiguous(ByteBuffer key, ByteBuffer bound) {
+  public static boolean isAmbiguous(ByteBuffer key, ByteBuffer bound) {
     return mayBeCut(bound) && key.limit() >= bound.limit() && key.slice(0, bound.limit()).equals(bound);
   }
 
   /** Whether a key is certainly greater than the key behind a bound. */
-  static boolean isAfter(ByteBuffer key, ByteBuffer bound) {
+  public static boolean isAfter(ByteBuffer key, ByteBuffer bound) {
     return compare(key, bound) > 0 && !isAmbiguous(key, bound);
   }
 
   /** Whether every bound can tell its order to this key. */
-  static boolean isNeverAmbiguous(ByteBuffer key) {
+  public static boolean isNeverAmbiguous(ByteBuffer key) {
     return key.limit() < VERSION_1_BOUND_BYTES;
   }
 
-  static boolean isElement(ByteBuffer key) {
+  public static boolean isElement(ByteBuffer key) {
     return key.limit() >= COLLECTION_BYTES && key.get(0) == ELEMENT;
   }
 
   /** The prefix that an element shares with the rest of its collection. */
-  static ByteBuffer collection(ByteBuffer element) {
+  public static ByteBuffer collection(ByteBuffer element) {
     return element.slice(0, COLLECTION_BYTES);
   }
 
   /** Whether all keys of the non-empty range [from, to) are elements of one collection. */
-  static boolean inOneCollection(ByteBuffer from, ByteBuffer to) {
+  public static boolean inOneCollection(ByteBuffer from, ByteBuffer to) {
     if (!isElement(from) || !isElement(to)) {
       return false;
     }

@@ -1,4 +1,4 @@
-package io.pika.node.storage.image;
+package io.pika.node.storage.entry;
 
 import io.pika.core.rpc.StorageProto.BlockRef;
 import io.pika.node.storage.StorageException;
@@ -19,11 +19,11 @@ import java.util.Arrays;
  *
  * In a key block, a value above 256 bytes is replaced by {@code | its first 128 bytes | value block u16 | offset of the rest u16 |}.
  */
-final class Section implements MemoryCache.Value {
+public final class Section implements MemoryCache.Value {
   /** Covers what an overwrite, a delete and a scan of keys need of a value. */
-  static final int HEAD_BYTES = 128;
-  static final int MAX_INLINE_BYTES = 256;
-  static final int VALUE_BLOCK_BYTES = 3 * Integer.BYTES;
+  public static final int HEAD_BYTES = 128;
+  public static final int MAX_INLINE_BYTES = 256;
+  public static final int VALUE_BLOCK_BYTES = 3 * Integer.BYTES;
 
   private static final int DELETED_BEFORE = 1 << 31;
   private static final int DELETED_AFTER = 1 << 30;
@@ -37,9 +37,10 @@ final class Section implements MemoryCache.Value {
   private final int[] offsets;
 
   /** Where the rest of a long value is. */
-  record Rest(int block, int offset) {}
+  public record Rest(int block, int offset) {}
 
-  private Section(int slot, BlockRef block, ByteBuffer content, int start, int maxInlineBytes) throws StorageException {
+  private Section(int slot, BlockRef block, ByteBuffer content, int start, int maxInlineBytes)
+      throws StorageException {
     this.slot = slot;
     this.content = content;
     this.maxInlineBytes = maxInlineBytes;
@@ -56,21 +57,23 @@ final class Section implements MemoryCache.Value {
     offsets = Arrays.copyOf(starts, count);
   }
 
-  static Section ofChunk(IndexEntry indexed, ByteBuffer content) throws StorageException {
-    if (content.limit() != indexed.rawBytes()) {
-      throw invalid(indexed.block());
+  public static Section ofChunk(int slot, BlockRef block, long rawBytes, ByteBuffer content)
+      throws StorageException {
+    if (content.limit() != rawBytes) {
+      throw invalid(block);
     }
-    return new Section(indexed.firstSlot(), indexed.block(), content, 0, Integer.MAX_VALUE);
+    return new Section(slot, block, content, 0, Integer.MAX_VALUE);
   }
 
-  static Section ofKeyBlock(int slot, BlockRef block, ByteBuffer content) throws StorageException {
+  public static Section ofKeyBlock(int slot, BlockRef block, ByteBuffer content) throws StorageException {
     if (content.limit() < Character.BYTES) {
       throw invalid(block);
     }
-    return new Section(slot, block, content, Character.BYTES + content.getChar(0) * VALUE_BLOCK_BYTES, MAX_INLINE_BYTES);
+    return new Section(slot, block, content, Character.BYTES + content.getChar(0) * VALUE_BLOCK_BYTES,
+        MAX_INLINE_BYTES);
   }
 
-  static StorageException invalid(BlockRef block) {
+  public static StorageException invalid(BlockRef block) {
     return Block.damaged(block.getObject(), "invalid chunk at offset " + block.getOffset());
   }
 
@@ -85,12 +88,13 @@ final class Section implements MemoryCache.Value {
   }
 
   /** Writes an entry up to its value. */
-  static void encodeStart(Entry entry, Spool out) {
+  public static void encodeStart(Entry entry, Spool out) {
     ByteBuffer key = entry.key().key();
     if (key.limit() > LENGTH || entry.valueLength() > LENGTH || entry.isCut()) {
       throw new IllegalArgumentException("a key or value must be whole, and smaller than 1 GB");
     }
-    out.writeInt(key.limit() | (entry.deletedBefore() ? DELETED_BEFORE : 0) | (entry.deletedAfter() ? DELETED_AFTER : 0));
+    out.writeInt(key.limit() | (entry.deletedBefore() ? DELETED_BEFORE : 0)
+        | (entry.deletedAfter() ? DELETED_AFTER : 0));
     out.write(key);
     int kind = switch (entry.kind()) {
       case PUT -> 0;
@@ -100,16 +104,16 @@ final class Section implements MemoryCache.Value {
     out.writeInt(entry.valueLength() | kind);
   }
 
-  int size() {
+  public int size() {
     return offsets.length;
   }
 
-  SlotKey key(int index) {
+  public SlotKey key(int index) {
     return new SlotKey(slot, content.slice(offsets[index] + Integer.BYTES, lengthAt(offsets[index])));
   }
 
   /** A long value of a key block is cut. */
-  Entry entry(int index) {
+  public Entry entry(int index) {
     int gaps = content.getInt(offsets[index]);
     int valueAt = valueAt(index);
     EntryKind kind = switch (content.getInt(valueAt) & ~LENGTH) {
@@ -118,7 +122,8 @@ final class Section implements MemoryCache.Value {
       default -> EntryKind.NONE;
     };
     int length = lengthAt(valueAt);
-    return new Entry(key(index), kind, content.slice(valueAt + Integer.BYTES, length > maxInlineBytes ? HEAD_BYTES : length), length,
+    return new Entry(key(index), kind,
+        content.slice(valueAt + Integer.BYTES, length > maxInlineBytes ? HEAD_BYTES : length), length,
         (gaps & DELETED_BEFORE) != 0, (gaps & DELETED_AFTER) != 0);
   }
 
@@ -127,12 +132,12 @@ final class Section implements MemoryCache.Value {
   }
 
   /** Of an entry that is cut. */
-  Rest rest(int index) {
+  public Rest rest(int index) {
     int at = valueAt(index) + Integer.BYTES + HEAD_BYTES;
     return new Rest(content.getChar(at), content.getChar(at + Character.BYTES));
   }
 
-  BlockRef valueBlock(int number, BlockRef chunk) throws StorageException {
+  public BlockRef valueBlock(int number, BlockRef chunk) throws StorageException {
     if (number >= content.getChar(0)) {
       throw invalid(chunk);
     }
@@ -140,7 +145,7 @@ final class Section implements MemoryCache.Value {
   }
 
   /** The number of entries before a key, or up to and including it. */
-  int countBefore(SlotKey target, boolean inclusive) {
+  public int countBefore(SlotKey target, boolean inclusive) {
     int low = 0;
     for (int high = size(); low < high;) {
       int middle = (low + high) >>> 1;
