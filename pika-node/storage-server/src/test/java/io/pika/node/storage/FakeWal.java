@@ -19,6 +19,8 @@ final class FakeWal implements Wal {
   private final Map<Integer, ByteString> logs = new TreeMap<>();
   private final Map<Integer, Long> starts = new HashMap<>();
   final AtomicLong polls = new AtomicLong();
+  /** Calls of {@link #extent} and {@link #read}. */
+  final AtomicLong reads = new AtomicLong();
   /** Every attempt, including those that failed. */
   final List<ByteString> appends = new ArrayList<>();
   boolean unavailable;
@@ -35,6 +37,7 @@ final class FakeWal implements Wal {
 
   @Override
   public synchronized Extent extent(int table) {
+    reads.incrementAndGet();
     return new Extent(table, starts.getOrDefault(table, 0L),
         logs.getOrDefault(table, ByteString.EMPTY).size(), LIMIT_BYTES);
   }

@@ -4,6 +4,7 @@ import static io.pika.node.storage.ModelTable.bytes;
 import static io.pika.node.storage.ModelTable.noise;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.image.ImageEdit;
 import io.pika.node.storage.image.ImageReader;
@@ -21,15 +22,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** After random writes, folds and merges of any adjacent layers, every read equals the model. More seeds: {@code -Dpika.image.seeds=200}. */
+/**
+ * After random writes, folds and merges of any adjacent layers, every read equals the model, also if the feature level rises meanwhile. More
+ * seeds: {@code -Dpika.image.seeds=200}.
+ */
 class ImagePropertyTest {
   private static final int KEYS = 600;
+  private static final int ROUNDS = 25;
+  /** The head, the longest inline value, and the longest value that shares a value block, without and with its head. */
+  private static final List<Integer> LENGTH_LIMITS = List.of(128, 256, 8192, 8192 + 128);
 
   @TempDir Path directory;
   private final Random random = new Random();
 
   static IntStream seeds() {
-    return IntStream.rangeClosed(1, Integer.getInteger("pika.image.seeds", 6));
+    return IntStream.rangeClosed(1, Integer.getInteger("pika.image.seeds", 8));
   }
 
   @ParameterizedTest
@@ -38,7 +45,12 @@ class ImagePropertyTest {
     random.setSeed(seed);
     ModelImage model = new ModelImage(directory);
     BlockStore readers = model.coldBlocks(seed % 2 << 20, 2 << 20);
-    for (int round = 0; round < 25; round++) {
+    int upgradeRound = seed % 4 < 2 ? 0 : ROUNDS / 2;
+    for (int round = 0; round < ROUNDS; round++) {
+      model.featureLevel = round < upgradeRound ? FeatureLevel.LARGE_TABLES - 1 : FeatureLevel.LARGE_TABLES;
+      if (seed % 8 > 4 && round % 8 == 0) {
+        writeTinyRows(model);
+      }
       write(model, List.of(20, 3000, 20_000).get(seed % 3));
       model.assertContents();
       List<ImageEdit> edits = new ArrayList<>(List.of(model.startFold()));
@@ -51,6 +63,9 @@ class ImagePropertyTest {
       edits.forEach(edit -> model.image = edit.applyTo(model.image));
       model.collect();
       read(model, new ImageReader(readers, model.image));
+      if (seed % 2 == 1) {
+        readHeads(model, new ImageReader(readers, model.image));
+      }
     }
     AtomicLong verified = new AtomicLong();
     Images.verify(readers, model.image, verified::addAndGet);
@@ -68,15 +83,47 @@ class ImagePropertyTest {
       } else if (dice < 40) {
         model.delete(slot(), key(number));
       } else {
-        model.put(slot(), key(number), Arrays.copyOf(noise(random.nextLong(), 16),
-            random.nextInt(dice == 40 ? 20 * maxValueBytes : maxValueBytes)));
+        model.put(slot(), key(number), dice < 190 ? compressible(dice == 40 ? 20 * maxValueBytes : maxValueBytes) : nearALimit());
       }
+    }
+  }
+
+  private byte[] compressible(int maxBytes) {
+    return Arrays.copyOf(noise(random.nextLong(), 16), random.nextInt(maxBytes));
+  }
+
+  private byte[] nearALimit() {
+    return noise(random.nextLong(), LENGTH_LIMITS.get(random.nextInt(LENGTH_LIMITS.size())) + random.nextInt(-1, 2));
+  }
+
+  /** Enough for a chunk of about ten sections. */
+  private void writeTinyRows(ModelImage model) {
+    for (int i = 0; i < 3000; i++) {
+      model.put(1, tinyKey(), noise(random.nextLong(), random.nextInt(4)));
+    }
+  }
+
+  /** Between the short keys, so that range deletes and scans reach it. */
+  private byte[] tinyKey() {
+    return ByteBuffer.allocate(6).put(ModelImage.key(random.nextInt(1, 100))).put((byte) (4 * random.nextInt(64))).array();
+  }
+
+  private void readHeads(ModelImage model, ImageReader reader) throws StorageException {
+    for (int i = 0; i < 30; i++) {
+      model.assertHead(reader, slot(), key(random.nextInt(KEYS)));
+    }
+    for (int i = 0; i < 5; i++) {
+      int from = random.nextInt(KEYS);
+      model.assertHeadScans(reader, slot(), key(from), key(from + random.nextInt(50)));
     }
   }
 
   private void read(ModelImage model, ImageReader reader) throws StorageException {
     for (int i = 0; i < 100; i++) {
       model.assertGet(reader, slot(), key(random.nextInt(KEYS)));
+    }
+    for (int i = 0; i < 20; i++) {
+      model.assertGet(reader, 1, tinyKey());
     }
     for (int i = 0; i < 20; i++) {
       int from = random.nextInt(KEYS);

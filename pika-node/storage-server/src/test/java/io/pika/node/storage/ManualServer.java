@@ -28,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** One table on one freshly started storage server, stepped by the test's thread. */
@@ -51,9 +52,14 @@ final class ManualServer {
   }
 
   ManualServer(Path parent, ObjectStore store, ModelTable model, long generation, KeySource keys) {
+    this(parent, model, generation, cache -> new BlockStore(store, new DiskCache(cache, CACHE_BYTES)).withKeys(keys));
+  }
+
+  /** Gets its block store from a function of the cache directory. */
+  ManualServer(Path parent, ModelTable model, long generation, Function<Path, BlockStore> open) {
     this.model = model;
     directory = parent.resolve(UUID.randomUUID().toString());
-    blocks = new BlockStore(store, new DiskCache(directory, CACHE_BYTES)).withKeys(keys);
+    blocks = open.apply(directory);
     table = new StoredTable(
         new StoredTable.Context(CLUSTER, blocks, new ManifestCache(),
             new AdmissionController(System::nanoTime)),

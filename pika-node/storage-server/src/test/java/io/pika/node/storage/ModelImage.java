@@ -5,11 +5,16 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.rpc.StorageProto.Image;
 import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.node.encryption.KeySource;
+import io.pika.node.objectstore.ObjectStore;
+import io.pika.node.objectstore.ObjectStores;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.cache.DiskCache;
 import io.pika.node.storage.cache.TableUsage;
+import io.pika.node.storage.file.OpenFiles;
 import io.pika.node.storage.image.ImageCursor;
 import io.pika.node.storage.image.ImageEdit;
 import io.pika.node.storage.image.ImageReader;
@@ -33,20 +38,34 @@ import org.jspecify.annotations.Nullable;
 /** An image in a fake object store, and the entries that it must have after the next fold. */
 final class ModelImage {
   static final int SLOTS = 3;
+  static final int HEAD_BYTES = 128;
   private static final int RECORD_HEADER_BYTES = 42;
 
   final FakeObjectStore store = new FakeObjectStore();
   final BlockStore blocks;
   Image image = Image.getDefaultInstance();
+  int featureLevel = FeatureLevel.MAX;
   private final Path directory;
+  private final KeySource keys;
   private final List<TreeMap<Bytes, Bytes>> slots = Stream.generate(TreeMap<Bytes, Bytes>::new).limit(SLOTS)
       .toList();
   private final List<ByteBuffer> tail = new ArrayList<>();
   private long walEnd;
   private int packs;
 
+  private record Head(Bytes key, Bytes start, int valueLength) {
+    static Head of(Bytes key, byte[] value, int valueLength) {
+      return new Head(key, Bytes.of(Arrays.copyOf(value, Math.min(value.length, HEAD_BYTES))), valueLength);
+    }
+  }
+
   ModelImage(Path directory) {
+    this(directory, KeySource.NONE);
+  }
+
+  ModelImage(Path directory, KeySource keys) {
     this.directory = directory;
+    this.keys = keys;
     blocks = coldBlocks(0, 4 << 20);
   }
 
@@ -54,7 +73,16 @@ final class ModelImage {
   BlockStore coldBlocks(long diskBytes, long memoryBytes) {
     return new BlockStore(store, new DiskCache(directory.resolve(UUID.randomUUID().toString()), diskBytes),
         memoryBytes,
-        Runnable::run).forTable(1);
+        Runnable::run).withKeys(keys).atLevel(() -> featureLevel).forTable(1);
+  }
+
+  /** Copies the objects to a directory store, and reads them there in place. Counts its work for table 1. */
+  BlockStore blocksInPlace(OpenFiles files, DiskCache cache) throws ObjectStoreException {
+    ObjectStore local = ObjectStores.open(files.directory().toString(), "", "");
+    for (Map.Entry<String, byte[]> object : store.objects.entrySet()) {
+      assertThat(local.putIfAbsent(object.getKey(), ByteBuffer.wrap(object.getValue()))).isTrue();
+    }
+    return new BlockStore(local, cache, 8 << 20, Runnable::run, files).withKeys(keys).forTable(1);
   }
 
   static TableUsage usage(BlockStore counted) {
@@ -144,10 +172,36 @@ final class ModelImage {
   }
 
   void assertScans(ImageReader reader, int slot, byte[] from, byte @Nullable [] to) throws StorageException {
-    NavigableMap<Bytes, Bytes> rest = slots.get(slot).tailMap(Bytes.of(from), true);
-    NavigableMap<Bytes, Bytes> range = to == null ? rest : rest.headMap(Bytes.of(to), false);
+    NavigableMap<Bytes, Bytes> range = range(slot, from, to);
     assertEntries(reader.scan(slot, from, to), range);
     assertEntries(reader.scanReverse(slot, from, to), range.reversed());
+  }
+
+  private NavigableMap<Bytes, Bytes> range(int slot, byte[] from, byte @Nullable [] to) {
+    NavigableMap<Bytes, Bytes> rest = slots.get(slot).tailMap(Bytes.of(from), true);
+    return to == null ? rest : rest.headMap(Bytes.of(to), false);
+  }
+
+  /** Asks for the first bytes of a value, and compares those and its length. */
+  void assertHead(ImageReader reader, int slot, byte[] key) throws StorageException {
+    assertHeads(reader.wanting(HEAD_BYTES).find(slot, ByteBuffer.wrap(key)), range(slot, key, Arrays.copyOf(key, key.length + 1)));
+  }
+
+  void assertHeadScans(ImageReader reader, int slot, byte[] from, byte @Nullable [] to) throws StorageException {
+    assertHeads(reader.wanting(HEAD_BYTES).scan(slot, from, to), range(slot, from, to));
+    assertHeads(reader.wanting(HEAD_BYTES).scanReverse(slot, from, to), range(slot, from, to).reversed());
+  }
+
+  private static void assertHeads(ImageCursor cursor, Map<Bytes, Bytes> expected) throws StorageException {
+    List<Head> read = new ArrayList<>();
+    try (cursor) {
+      while (cursor.next()) {
+        read.add(Head.of(Bytes.of(cursor.keyBytes()), cursor.valueBytes(), cursor.valueLength()));
+      }
+    }
+    Object[] heads = expected.entrySet().stream().map(row -> Head.of(row.getKey(), row.getValue().array(), row.getValue().array().length)).toArray();
+    assertThat(Arrays.mismatch(read.toArray(), heads)).as("first difference between %d read and %d expected heads", read.size(), heads.length)
+        .isEqualTo(-1);
   }
 
   /** Includes the changes that are not folded yet. */

@@ -46,6 +46,7 @@ import io.pika.node.storage.TableReads.Page;
 import io.pika.node.storage.TableReads.Range;
 import io.pika.node.storage.TableReads.Row;
 import io.pika.node.storage.client.ReadClient;
+import io.pika.node.storage.file.NonWaitingReads;
 import io.pika.node.storage.server.StorageServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,6 +65,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -510,5 +512,63 @@ class StorageServerTest {
       assertThat(requireNonNull(get(reads, "key5")).value()).hasSize(1000);
       await(() -> Arrays.equals(reads.hotSet(), ModelTable.bytes("hot")));
     }
+  }
+
+  /** Of its 16 chunks, only that of key5 is cached, in a file that is open. */
+  private StorageServer startWithOneCachedChunk() throws Exception {
+    NonWaitingReads.assumeSupported(directory);
+    IntStream.range(0, 1000).forEach(i -> model.put("key" + i, 1000));
+    new ManualServer(directory, store, model, 1).settle();
+    StorageServer server = start(1, NEVER);
+    enter(model, Phase.ACTIVE);
+    try (TableReads reads = open(model, TIMEOUT)) {
+      assertThat(get(reads, "key5")).isNotNull();
+      assertThat(get(reads, "key5")).isNotNull();
+    }
+    store.before = (_, _) -> unblocked.join();
+    return server;
+  }
+
+  private byte[] valueOf(String key) {
+    return requireNonNull(requireNonNull(model.copyOfSlots().get(0)).get(Bytes.of(ModelTable.bytes(key)))).array();
+  }
+
+  @Test
+  void aBatchReturnsTheCachedKeysWhileTheObjectStoreHangs() throws Exception {
+    startWithOneCachedChunk();
+    try (TableReads reads = open(model, TIMEOUT)) {
+      List<byte[]> keys = Stream.of("key5", "key0", "missing", "key50").map(ModelTable::bytes).toList();
+      List<@Nullable Row> rows = reads.getReady(new At(0, model.extent().end()), keys, Limits.NONE);
+
+      assertThat(rows).hasSize(4);
+      assertThat(requireNonNull(rows.get(0)).value()).isEqualTo(valueOf("key5"));
+      assertThat(rows.get(1)).isSameAs(Row.NOT_READY);
+      assertThat(rows.get(2)).isNull();
+      assertThat(requireNonNull(rows.get(3)).key()).isEqualTo(keys.get(3));
+      assertThat(requireNonNull(rows.get(3)).value()).isEqualTo(valueOf("key50"));
+    }
+  }
+
+  @Test
+  void directReadsReturnWhatIsCachedWhileTheObjectStoreHangs() throws Exception {
+    LocalStorage direct = startWithOneCachedChunk().direct();
+    At end = new At(0, model.extent().end());
+    byte[] cached = ModelTable.bytes("key5");
+
+    assertThat(requireNonNull(direct.get(1, 0, end, cached, Integer.MAX_VALUE)).value()).isEqualTo(valueOf("key5"));
+    Row head = requireNonNull(direct.get(1, 0, end, cached, 128));
+    assertThat(head.value()).isEqualTo(Arrays.copyOf(valueOf("key5"), 128));
+    assertThat(head.valueLength()).isEqualTo(1000);
+    assertThat(direct.get(1, 0, end, ModelTable.bytes("missing"), 128)).isNull();
+    assertThat(direct.get(1, 0, end, ModelTable.bytes("key0"), 128)).as("not cached").isSameAs(Row.NOT_READY);
+    assertThat(direct.get(2, 0, end, cached, 128)).as("unknown table").isSameAs(Row.NOT_READY);
+    assertThat(direct.get(1, 1, end, cached, 128)).as("later WAL recovery").isSameAs(Row.NOT_READY);
+
+    Page page = requireNonNull(direct.scan(1, 0, end, new Range(cached, new byte[]{-1}, Direction.FORWARD), Limits.NONE));
+    assertThat(page.complete()).isFalse();
+    assertThat(page.rows()).as("the rest of the chunk").hasSizeBetween(2, 65);
+    assertThat(page.rows().get(1).key()).isEqualTo(ModelTable.bytes("key50"));
+    assertThat(page.rows().get(1).value()).isEqualTo(valueOf("key50"));
+    assertThat(direct.scan(1, 0, end, CollectedRows.allKeys(Direction.FORWARD), Limits.NONE)).isNull();
   }
 }
