@@ -22,12 +22,16 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A WAL and a storage server in memory. It keeps every version, and refuses offsets that a real server could not serve. */
 public final class FakeStorage implements TableReads, TableReads.Source {
+  private static final int MAX_READY_VALUE_BYTES = 128 << 10;
+
   private final Map<Integer, NavigableMap<byte[], NavigableMap<Long, Optional<byte[]>>>> slots = new HashMap<>();
   private final SortedMap<Integer, SlotSummary> summaries = new TreeMap<>();
   private final TreeSet<Long> boundaries = new TreeSet<>(Set.of(0L));
@@ -36,6 +40,13 @@ public final class FakeStorage implements TableReads, TableReads.Source {
   volatile @Nullable String failure;
   /** Runs once, between the next read and its reply. */
   final AtomicReference<@Nullable Runnable> beforeReply = new AtomicReference<>();
+  /** Whether it stands for a server in the compute node's process. */
+  volatile boolean local;
+  /** Asked for each row of a read that does not wait. */
+  volatile BooleanSupplier isReady = () -> true;
+  final AtomicInteger blockingReads = new AtomicInteger();
+  /** Includes those that were not ready. */
+  final AtomicInteger directReads = new AtomicInteger();
 
   @Override
   public TableReads open(int table, LongSupplier oldest) {
@@ -105,6 +116,42 @@ public final class FakeStorage implements TableReads, TableReads.Source {
     return reply(at, read(at, range, limits));
   }
 
+  @Override
+  public boolean isLocal() { return local; }
+
+  @Override
+  public @Nullable Row getNow(At at, byte[] key, int maxValueBytes) {
+    Row row = row(at, key, new Limits(1, 1, maxValueBytes));
+    if (!startDirectRead(at) || !isRowReady(row)) {
+      return Row.NOT_READY;
+    }
+    return row == null ? null : new Row(new byte[0], row.value(), row.valueLength());
+  }
+
+  @Override
+  public TableReads.@Nullable Page scanNow(At at, Range range, Limits limits) {
+    TableReads.Page page = read(at, range, limits);
+    if (!startDirectRead(at)) {
+      return null;
+    }
+    List<Row> ready = page.rows().stream().takeWhile(this::isRowReady).toList();
+    boolean complete = page.complete() && ready.size() == page.rows().size() && isReady.getAsBoolean();
+    return complete || !ready.isEmpty() ? new TableReads.Page(ready, complete) : null;
+  }
+
+  /** False if the pin has passed the offset, which a direct read does not prevent. */
+  private synchronized boolean startDirectRead(At at) {
+    if (!local || !boundaries.contains(at.walOffset())) {
+      throw new AssertionError("a direct read of a remote server, or not at a record boundary: " + at);
+    }
+    directReads.incrementAndGet();
+    return at.walOffset() >= pin.getAsLong();
+  }
+
+  private boolean isRowReady(@Nullable Row row) {
+    return (row == null || row.value().length <= MAX_READY_VALUE_BYTES) && isReady.getAsBoolean();
+  }
+
   synchronized TableReads.Page read(At at, Range range, Limits limits) {
     NavigableSet<byte[]> keys = keys(at.slot()).navigableKeySet().subSet(range.from(), true, range.to(),
         false);
@@ -132,6 +179,7 @@ public final class FakeStorage implements TableReads, TableReads.Source {
   }
 
   private <T> T reply(At at, T reply) throws StorageException {
+    blockingReads.incrementAndGet();
     Optional.ofNullable(beforeReply.getAndSet(null)).ifPresent(Runnable::run);
     synchronized (this) {
       if (!boundaries.contains(at.walOffset()) || at.walOffset() < pin.getAsLong()) {

@@ -11,7 +11,10 @@ import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.engine.EngineIterator;
 import io.pika.node.store.format.Layout;
+import io.pika.node.store.slot.WorkMeter;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random writes, flushes, snapshots and suspends, compared with a replay of the WAL. The store's flusher runs concurrently. */
+/**
+ * Random writes, flushes, snapshots and suspends, compared with a replay of the WAL. The store's flusher runs concurrently. Every third seed
+ * has a storage server in the same process, whose rows are ready at random.
+ */
 class RemoteEngineSimTest {
   private static final int KEYS = 150;
 
@@ -38,13 +44,16 @@ class RemoteEngineSimTest {
 
   static LongStream seeds() {
     long first = Long.getLong("pika.seed", 0);
-    return LongStream.range(first, first + Long.getLong("pika.seeds", 4));
+    return LongStream.range(first, first + Long.getLong("pika.seeds", 6));
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
   void readsEqualTheWalAtTheirOffset(long seed) throws Exception {
     random.setSeed(seed);
+    Random readiness = new Random(seed);
+    storage.local = Math.floorMod(seed, 3) == 2;
+    storage.isReady = () -> readiness.nextInt(4) > 0;
     for (int wake = 0; wake < 4; wake++) {
       try (Activation node = new Activation(directory, storage,
           (64 << 10) << (2 * Math.floorMod(seed + wake, 4)))) {
@@ -58,6 +67,7 @@ class RemoteEngineSimTest {
         images.clear();
       }
     }
+    assertThat(storage.directReads.get() > 0).isEqualTo(storage.local);
   }
 
   private void step(Activation node, int slot) {
@@ -127,7 +137,7 @@ class RemoteEngineSimTest {
     byte[] to = random.nextBoolean() ? Layout.DATA_TO : Layout.meta(name(low + random.nextInt(30)));
     List<String> expected = expected(now(slot), from, to);
     List<String> found = new ArrayList<>();
-    try (EngineIterator cached = node.engine.iterateCached(prefix, from, to)) {
+    try (EngineIterator cached = node.engine.iterateCached(prefix, from, to, new WorkMeter(InstantSource.fixed(Instant.EPOCH)))) {
       for (cached.seek(from); cached.valid(); cached.next()) {
         found.add(text(cached.key(), cached.value()));
       }
