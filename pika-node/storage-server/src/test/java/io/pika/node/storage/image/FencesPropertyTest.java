@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.pika.core.rpc.StorageProto.BlockRef;
 import io.pika.core.rpc.StorageProto.ChunkRef;
+import io.pika.node.storage.entry.Keys;
+import io.pika.node.storage.entry.SlotKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
