@@ -45,14 +45,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The real handlers, executor and event-loop batches on one slot of a {@link FakeRemoteEngine}, without a row cache. Closing it fails if a
+ * The real handlers, executor and event-loop batches on one slot of a {@link FakeRemoteEngine}, by default without a row cache. Closing it fails if a
  * read has waited on the event loop or under the slot's lock, or if fetched data has leaked.
  */
 public final class RemoteSlot implements AutoCloseable {
   public static final int TABLE = 1;
-  private static final StoreOptions OPTIONS = new StoreOptions(new LogOptions(FsyncMode.NO, 1 << 20, false),
-      32 << 20, 0, 0, 1 << 20, 1 << 20, 64, Duration.ZERO, Duration.ZERO, 1 << 20);
-
   public final FakeRemoteEngine engine = new FakeRemoteEngine();
   public final EngineBench bench;
   public final Store store;
@@ -69,7 +66,12 @@ public final class RemoteSlot implements AutoCloseable {
       .newSingleThreadExecutor(Thread.ofPlatform().name("loop").daemon().factory());
 
   public RemoteSlot(Path directory) {
-    bench = new EngineBench(new StoreBench(directory, OPTIONS, (_, _) -> engine));
+    this(directory, 0);
+  }
+
+  RemoteSlot(Path directory, long rowCacheBytes) {
+    StoreOptions options = new StoreOptions(new LogOptions(FsyncMode.NO, 1 << 20, false), 32 << 20, rowCacheBytes, 0, 1 << 20, 1 << 20, 64, Duration.ZERO, Duration.ZERO, 1 << 20);
+    bench = new EngineBench(new StoreBench(directory, options, (_, _) -> engine));
     store = bench.bench.store();
     store.followFeatureLevel(() -> FeatureLevel.MAX);
     executor = bench.executor();

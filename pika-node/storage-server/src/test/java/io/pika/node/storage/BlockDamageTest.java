@@ -75,9 +75,11 @@ class BlockDamageTest {
     assertThat(readWithValidChecksum(original)).isEqualTo(raw);
 
     for (int at = 0; at < original.length - Block.TRAILER_BYTES; at++) {
-      byte[] changed = original.clone();
-      changed[at] ^= 1;
-      for (byte[] forged : List.of(changed, Arrays.copyOf(original, at + Block.TRAILER_BYTES))) {
+      byte[] lowBit = original.clone();
+      byte[] highBit = original.clone();
+      lowBit[at] ^= 1;
+      highBit[at] ^= (byte) 0x80;
+      for (byte[] forged : List.of(lowBit, highBit, Arrays.copyOf(original, at + Block.TRAILER_BYTES))) {
         assertThatThrownBy(() -> readWithValidChecksum(forged), "byte %d", at).isInstanceOf(StorageException.class)
             .hasMessageStartingWith("object 1.pack");
       }

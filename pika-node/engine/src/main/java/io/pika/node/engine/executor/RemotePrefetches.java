@@ -1,6 +1,7 @@
 package io.pika.node.engine.executor;
 
 import io.pika.node.store.ColdKeys;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class RemotePrefetches {
   /** The table's cached commands wait too, so a slow or dead server must not hold them for long. */
-  private static final long MAX_WAIT_MS = 50;
+  volatile Duration maxWait = Duration.ofMillis(50);
 
   /** By table: the requests that have outlasted the wait. Such a table gets no new one. */
   private final Map<Integer, Integer> overdue = new ConcurrentHashMap<>();
@@ -25,7 +26,7 @@ final class RemotePrefetches {
       return false;
     }
     CompletableFuture<Runnable> keep = new CompletableFuture<>();
-    var _ = keep.orTimeout(MAX_WAIT_MS, TimeUnit.MILLISECONDS).whenComplete((found, late) -> {
+    var _ = keep.orTimeout(maxWait.toMillis(), TimeUnit.MILLISECONDS).whenComplete((found, late) -> {
       if (late != null) {
         count(table, 1);
       }

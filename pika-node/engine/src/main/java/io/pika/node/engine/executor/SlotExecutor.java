@@ -24,6 +24,7 @@ import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.Notification;
 import io.pika.node.store.api.StoreException;
 import io.pika.proxy.protocol.Reply;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +129,11 @@ public final class SlotExecutor {
   /** @param millis of a table's long commands, which are then rolled back; 0 for no limit */
   public void limitTime(IntToLongFunction millis) {
     longCommands.limitTime(millis);
+  }
+
+  /** How long commands wait for the request that reads their keys together. */
+  public void limitPrefetchWait(Duration limit) {
+    prefetches.maxWait = limit;
   }
 
   /** While the condition holds, tables of different tenants share the event loops and the write buffer, and are protected from each other. */

@@ -1,5 +1,7 @@
 package io.pika.node.store.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.StoreOptions;
 import io.pika.node.store.format.Layout;
@@ -10,12 +12,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A remote engine in memory. Its cache misses at random, also for what was just fetched. */
 public final class FakeRemoteEngine implements StorageEngine, RemoteReader {
   public final AtomicInteger roundTrips = new AtomicInteger();
   public volatile int missPercent = 100;
+  /** The keys that a batch gets without a download, by their last byte. Null if commands are not batched. */
+  public volatile @Nullable IntPredicate ready;
   /** Runs in every blocking read, after the data was read. */
   public volatile Runnable network = () -> {};
 
@@ -67,6 +72,19 @@ public final class FakeRemoteEngine implements StorageEngine, RemoteReader {
       values.add(value);
       bytes += value == null ? 0 : value.length;
     }
+    return received(values);
+  }
+
+  @Override
+  public boolean needsRequest(byte[] key, int maxBytes) {
+    return ready != null;
+  }
+
+  @Override
+  public List<byte @Nullable []> fetchReady(List<byte[]> keys, int enoughBytes, int maxValueBytes) {
+    IntPredicate isReady = requireNonNull(ready);
+    List<byte @Nullable []> values = new ArrayList<>();
+    keys.forEach(key -> values.add(isReady.test(key[key.length - 1]) ? data.get(key) : NOT_READY));
     return received(values);
   }
 

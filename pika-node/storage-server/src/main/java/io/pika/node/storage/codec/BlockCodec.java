@@ -113,7 +113,11 @@ final class BlockCodec implements AutoCloseable {
       throws StorageException {
     ByteBuffer in = stored.slice(0, stored.limit() - Block.TRAILER_BYTES).position(Block.HEADER_BYTES);
     try {
-      SecretKey secret = in.get() == 0 ? null : readKey(in, keys, object);
+      SecretKey secret = switch (in.get()) {
+        case 0 -> null;
+        case 1 -> readKey(in, keys, object);
+        default -> throw Block.damaged(object, "unknown encryption of the block at offset " + offset);
+      };
       associated.putInt(0, stored.getInt(0)).putLong(Integer.BYTES, offset);
       for (int rawField = 0; (rawField & LAST) == 0;) {
         rawField = in.getInt();

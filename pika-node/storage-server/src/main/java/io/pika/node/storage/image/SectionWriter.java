@@ -19,8 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes a version 4 chunk: for each {@link Section}, its value blocks and then its key block. */
 final class SectionWriter implements ChunkContent {
-  /** A value block is larger only if it has a single value. */
-  static final int VALUE_BLOCK_BYTES = 8 << 10;
+  /**
+   * A longer rest of a value has a block of its own, which is part of the format. With two key blocks, as after a filter's false positive, a
+   * lookup stays below 16 KB.
+   */
+  static final int VALUE_BLOCK_BYTES = 7 << 10;
   private static final int KEY_BLOCK_BYTES = 4 << 10;
 
   private final BlockStore blocks;
