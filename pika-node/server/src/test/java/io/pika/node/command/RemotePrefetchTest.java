@@ -63,7 +63,8 @@ class RemotePrefetchTest {
       }
     };
 
-    assertThat(slot.pipeline(List.of("GET a", "EXISTS b", "GET c", "GET d"))).containsExactly("1", ":0", "4", "4");
+    assertThat(slot.pipeline(List.of("GET a", "EXISTS b", "GET c", "GET d"))).containsExactly("1", ":0", "4",
+        "4");
   }
 
   @Test

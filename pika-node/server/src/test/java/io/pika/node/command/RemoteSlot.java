@@ -70,7 +70,8 @@ public final class RemoteSlot implements AutoCloseable {
   }
 
   RemoteSlot(Path directory, long rowCacheBytes) {
-    StoreOptions options = new StoreOptions(new LogOptions(FsyncMode.NO, 1 << 20, false), 32 << 20, rowCacheBytes, 0, 1 << 20, 1 << 20, 64, Duration.ZERO, Duration.ZERO, 1 << 20);
+    StoreOptions options = new StoreOptions(new LogOptions(FsyncMode.NO, 1 << 20, false), 32 << 20,
+        rowCacheBytes, 0, 1 << 20, 1 << 20, 64, Duration.ZERO, Duration.ZERO, 1 << 20);
     bench = new EngineBench(new StoreBench(directory, options, (_, _) -> engine));
     store = bench.bench.store();
     store.followFeatureLevel(() -> FeatureLevel.MAX);

@@ -49,16 +49,21 @@ class BlockDamageTest {
     StoredBlock.in(pack, type).getFirst().damage(pack);
 
     try (OpenFiles files = OpenFiles.in(directory.resolve("store"))) {
-      BlockStore blocks = inPlace ? model.blocksInPlace(files, new DiskCache(directory.resolve("cache"), 0)) : model.coldBlocks(1 << 20, 1 << 20);
+      BlockStore blocks = inPlace
+          ? model.blocksInPlace(files, new DiskCache(directory.resolve("cache"), 0))
+          : model.coldBlocks(1 << 20, 1 << 20);
       ImageReader reader = new ImageReader(blocks, model.image);
       reader.warm();
       for (ReadMode mode : List.of(ReadMode.BATCHED, ReadMode.IMMEDIATE, ReadMode.BATCHED)) {
-        assertThatThrownBy(() -> new ImageReader(blocks.reading(mode), model.image).get(0, key(1))).isInstanceOf(WouldBlockException.class);
+        assertThatThrownBy(() -> new ImageReader(blocks.reading(mode), model.image).get(0, key(1)))
+            .isInstanceOf(WouldBlockException.class);
         assertThatThrownBy(() -> reader.get(0, key(1))).hasMessageContaining("2.pack is damaged");
         model.assertGet(reader, 0, key(50));
       }
-      assertThatThrownBy(() -> model.assertScans(reader, 0, key(0), null)).hasMessageContaining("2.pack is damaged");
-      assertThatThrownBy(() -> Images.verify(blocks, model.image, _ -> {})).hasMessageContaining("2.pack is damaged");
+      assertThatThrownBy(() -> model.assertScans(reader, 0, key(0), null))
+          .hasMessageContaining("2.pack is damaged");
+      assertThatThrownBy(() -> Images.verify(blocks, model.image, _ -> {}))
+          .hasMessageContaining("2.pack is damaged");
     }
   }
 
@@ -80,7 +85,8 @@ class BlockDamageTest {
       lowBit[at] ^= 1;
       highBit[at] ^= (byte) 0x80;
       for (byte[] forged : List.of(lowBit, highBit, Arrays.copyOf(original, at + Block.TRAILER_BYTES))) {
-        assertThatThrownBy(() -> readWithValidChecksum(forged), "byte %d", at).isInstanceOf(StorageException.class)
+        assertThatThrownBy(() -> readWithValidChecksum(forged), "byte %d", at)
+            .isInstanceOf(StorageException.class)
             .hasMessageStartingWith("object 1.pack");
       }
     }
@@ -90,9 +96,11 @@ class BlockDamageTest {
     int trailerAt = block.length - Block.TRAILER_BYTES;
     CRC32C crc = new CRC32C();
     crc.update(block, 0, trailerAt);
-    model.store.objects.put("1.pack", ByteBuffer.allocate(block.length).put(block).putInt(trailerAt, (int) crc.getValue()).array());
+    model.store.objects.put("1.pack",
+        ByteBuffer.allocate(block.length).put(block).putInt(trailerAt, (int) crc.getValue()).array());
     try (Spool raw = model.blocks.newSpool()) {
-      model.blocks.read(Block.VALUES, BlockRef.newBuilder().setObject("1.pack").setLength(block.length).setChecksum((int) crc.getValue()).build(), raw);
+      model.blocks.read(Block.VALUES, BlockRef.newBuilder().setObject("1.pack").setLength(block.length)
+          .setChecksum((int) crc.getValue()).build(), raw);
       return ByteBuffer.allocate(raw.size()).put(raw.content()).flip();
     }
   }

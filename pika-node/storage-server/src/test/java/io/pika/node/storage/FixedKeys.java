@@ -13,7 +13,8 @@ final class FixedKeys implements KeySource {
   final AtomicLong blockingCalls = new AtomicLong();
   /** Whether a read that does not wait gets the key. */
   boolean known = true;
-  private final DataKey key = new DataKey(new KeyId(new UUID(1, 2), 1), ModelTable.noise(1, DataKey.SECRET_BYTES));
+  private final DataKey key = new DataKey(new KeyId(new UUID(1, 2), 1),
+      ModelTable.noise(1, DataKey.SECRET_BYTES));
 
   @Override
   public Optional<DataKey> forWriting(int table) {

@@ -34,7 +34,8 @@ class FormatLevelTest {
     ModelTable model = new ModelTable(1, new FakeWal());
     AtomicInteger level = new AtomicInteger(FeatureLevel.LARGE_TABLES - 1);
     ManualServer server = new ManualServer(directory, model, 1,
-        cache -> new BlockStore(store, new DiskCache(cache, ManualServer.CACHE_BYTES)).withKeys(keys(encrypted)).atLevel(level::get));
+        cache -> new BlockStore(store, new DiskCache(cache, ManualServer.CACHE_BYTES))
+            .withKeys(keys(encrypted)).atLevel(level::get));
     List<StoredBlock> written = new ArrayList<>();
     store.after = (method, key) -> {
       if (method.equals("PUT")) {
@@ -43,15 +44,19 @@ class FormatLevelTest {
     };
 
     overwriteUntilMerged(model, server);
-    assertThat(written).allMatch(block -> block.version() < Block.SEGMENTED_VERSION).extracting(StoredBlock::type)
-        .contains(Block.DELTA, Block.CHUNK, Block.INDEX, Block.PACK_LIST).doesNotContain(Block.KEYS, Block.VALUES);
+    assertThat(written).allMatch(block -> block.version() < Block.SEGMENTED_VERSION)
+        .extracting(StoredBlock::type)
+        .contains(Block.DELTA, Block.CHUNK, Block.INDEX, Block.PACK_LIST)
+        .doesNotContain(Block.KEYS, Block.VALUES);
 
     written.clear();
     level.set(FeatureLevel.LARGE_TABLES);
     overwriteUntilMerged(model, server);
-    assertThat(written).filteredOn(block -> block.version() == Block.SEGMENTED_VERSION).extracting(StoredBlock::type)
+    assertThat(written).filteredOn(block -> block.version() == Block.SEGMENTED_VERSION)
+        .extracting(StoredBlock::type)
         .containsOnly(Block.DELTA, Block.KEYS, Block.VALUES, Block.INDEX, Block.PACK_LIST);
-    assertThat(written).filteredOn(block -> block.version() < Block.SEGMENTED_VERSION).extracting(StoredBlock::type)
+    assertThat(written).filteredOn(block -> block.version() < Block.SEGMENTED_VERSION)
+        .extracting(StoredBlock::type)
         .contains(Block.MANIFEST).doesNotContain(Block.DELTA, Block.CHUNK, Block.INDEX, Block.PACK_LIST);
   }
 
@@ -72,7 +77,8 @@ class FormatLevelTest {
     fold(model, 0);
     fold(model, 300);
     mergeAll(model);
-    assertThat(model.store.objects).as("level 3 keeps the chunks where they are").containsKeys("1.pack", "2.pack");
+    assertThat(model.store.objects).as("level 3 keeps the chunks where they are").containsKeys("1.pack",
+        "2.pack");
     Set<String> oldPacks = Set.copyOf(model.store.objects.keySet());
 
     model.featureLevel = FeatureLevel.LARGE_TABLES;
@@ -81,7 +87,8 @@ class FormatLevelTest {
     mergeAll(model);
 
     assertThat(model.store.objects.keySet()).doesNotContainAnyElementsOf(oldPacks).contains(newPack);
-    assertThat(StoredBlock.in(model.store)).extracting(StoredBlock::version).containsOnly(Block.SEGMENTED_VERSION);
+    assertThat(StoredBlock.in(model.store)).extracting(StoredBlock::version)
+        .containsOnly(Block.SEGMENTED_VERSION);
   }
 
   private static void fold(ModelImage model, int firstRow) throws StorageException {

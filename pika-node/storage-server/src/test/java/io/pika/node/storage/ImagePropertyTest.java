@@ -83,7 +83,8 @@ class ImagePropertyTest {
       } else if (dice < 40) {
         model.delete(slot(), key(number));
       } else {
-        model.put(slot(), key(number), dice < 190 ? compressible(dice == 40 ? 20 * maxValueBytes : maxValueBytes) : nearALimit());
+        model.put(slot(), key(number),
+            dice < 190 ? compressible(dice == 40 ? 20 * maxValueBytes : maxValueBytes) : nearALimit());
       }
     }
   }
@@ -93,7 +94,8 @@ class ImagePropertyTest {
   }
 
   private byte[] nearALimit() {
-    return noise(random.nextLong(), LENGTH_LIMITS.get(random.nextInt(LENGTH_LIMITS.size())) + random.nextInt(-1, 2));
+    return noise(random.nextLong(),
+        LENGTH_LIMITS.get(random.nextInt(LENGTH_LIMITS.size())) + random.nextInt(-1, 2));
   }
 
   /** Enough for a chunk of about ten sections. */
@@ -105,7 +107,8 @@ class ImagePropertyTest {
 
   /** Between the short keys, so that range deletes and scans reach it. */
   private byte[] tinyKey() {
-    return ByteBuffer.allocate(6).put(ModelImage.key(random.nextInt(1, 100))).put((byte) (4 * random.nextInt(64))).array();
+    return ByteBuffer.allocate(6).put(ModelImage.key(random.nextInt(1, 100)))
+        .put((byte) (4 * random.nextInt(64))).array();
   }
 
   private void readHeads(ModelImage model, ImageReader reader) throws StorageException {

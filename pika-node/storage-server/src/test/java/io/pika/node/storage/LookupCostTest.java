@@ -98,11 +98,14 @@ class LookupCostTest {
   void headLookupsAndScansOfKeysReadNoValueBlock() throws Exception {
     model.put(0, key(1001), noise(1, 3 << 20));
     model.fold();
-    long keyBlockBytes = StoredBlock.in(model.store).stream().filter(block -> block.type() == Block.KEYS).mapToLong(StoredBlock::length).sum();
-    model.store.objects.values().forEach(pack -> StoredBlock.in(pack, Block.VALUES).forEach(block -> block.damage(pack)));
+    long keyBlockBytes = StoredBlock.in(model.store).stream().filter(block -> block.type() == Block.KEYS)
+        .mapToLong(StoredBlock::length).sum();
+    model.store.objects.values()
+        .forEach(pack -> StoredBlock.in(pack, Block.VALUES).forEach(block -> block.damage(pack)));
     ImageReader reader = withCachedIndex(model.blocksInPlace(storeFiles, cache));
 
-    assertThat(bytesRead(row -> model.assertHead(reader, 0, key(2 * row)))).filteredOn(read -> read <= MAX_KEY_BLOCK_BYTES)
+    assertThat(bytesRead(row -> model.assertHead(reader, 0, key(2 * row))))
+        .filteredOn(read -> read <= MAX_KEY_BLOCK_BYTES)
         .hasSizeGreaterThanOrEqualTo(ROWS * 99 / 100);
     long before = storeFiles.readBytes();
     model.assertHead(reader, 0, key(1001));
@@ -110,7 +113,8 @@ class LookupCostTest {
 
     before = storeFiles.readBytes();
     model.assertHeadScans(reader, 0, key(0), null);
-    assertThat(storeFiles.readBytes() - before).as("once in each direction").isBetween(keyBlockBytes, 2 * keyBlockBytes);
+    assertThat(storeFiles.readBytes() - before).as("once in each direction").isBetween(keyBlockBytes,
+        2 * keyBlockBytes);
     assertThatThrownBy(() -> reader.get(0, key(1001))).hasMessageContaining("5.pack is damaged");
   }
 
@@ -153,7 +157,8 @@ class LookupCostTest {
   private static void assertGetsAreSmall(List<Long> bytes) {
     for (int row = 0; row < ROWS; row++) {
       boolean isInNewestLayer = row % LAYERS == LAYERS - 1;
-      assertThat(bytes.get(row)).as("row %d", row).isBetween(1000L, isInNewestLayer ? MAX_GET_BYTES : MAX_GET_BYTES + 2 * MAX_KEY_BLOCK_BYTES);
+      assertThat(bytes.get(row)).as("row %d", row).isBetween(1000L,
+          isInNewestLayer ? MAX_GET_BYTES : MAX_GET_BYTES + 2 * MAX_KEY_BLOCK_BYTES);
     }
     assertThat(bytes).filteredOn(read -> read <= MAX_GET_BYTES).hasSizeGreaterThanOrEqualTo(ROWS * 99 / 100);
   }

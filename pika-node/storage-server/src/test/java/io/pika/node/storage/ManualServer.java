@@ -52,7 +52,8 @@ final class ManualServer {
   }
 
   ManualServer(Path parent, ObjectStore store, ModelTable model, long generation, KeySource keys) {
-    this(parent, model, generation, cache -> new BlockStore(store, new DiskCache(cache, CACHE_BYTES)).withKeys(keys));
+    this(parent, model, generation,
+        cache -> new BlockStore(store, new DiskCache(cache, CACHE_BYTES)).withKeys(keys));
   }
 
   /** Gets its block store from a function of the cache directory. */

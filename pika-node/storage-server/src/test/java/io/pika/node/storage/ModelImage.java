@@ -184,10 +184,12 @@ final class ModelImage {
 
   /** Asks for the first bytes of a value, and compares those and its length. */
   void assertHead(ImageReader reader, int slot, byte[] key) throws StorageException {
-    assertHeads(reader.wanting(HEAD_BYTES).find(slot, ByteBuffer.wrap(key)), range(slot, key, Arrays.copyOf(key, key.length + 1)));
+    assertHeads(reader.wanting(HEAD_BYTES).find(slot, ByteBuffer.wrap(key)),
+        range(slot, key, Arrays.copyOf(key, key.length + 1)));
   }
 
-  void assertHeadScans(ImageReader reader, int slot, byte[] from, byte @Nullable [] to) throws StorageException {
+  void assertHeadScans(ImageReader reader, int slot, byte[] from, byte @Nullable [] to)
+      throws StorageException {
     assertHeads(reader.wanting(HEAD_BYTES).scan(slot, from, to), range(slot, from, to));
     assertHeads(reader.wanting(HEAD_BYTES).scanReverse(slot, from, to), range(slot, from, to).reversed());
   }
@@ -199,8 +201,10 @@ final class ModelImage {
         read.add(Head.of(Bytes.of(cursor.keyBytes()), cursor.valueBytes(), cursor.valueLength()));
       }
     }
-    Object[] heads = expected.entrySet().stream().map(row -> Head.of(row.getKey(), row.getValue().array(), row.getValue().array().length)).toArray();
-    assertThat(Arrays.mismatch(read.toArray(), heads)).as("first difference between %d read and %d expected heads", read.size(), heads.length)
+    Object[] heads = expected.entrySet().stream()
+        .map(row -> Head.of(row.getKey(), row.getValue().array(), row.getValue().array().length)).toArray();
+    assertThat(Arrays.mismatch(read.toArray(), heads))
+        .as("first difference between %d read and %d expected heads", read.size(), heads.length)
         .isEqualTo(-1);
   }
 

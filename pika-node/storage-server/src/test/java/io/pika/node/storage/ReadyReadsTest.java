@@ -61,7 +61,8 @@ class ReadyReadsTest {
   void nothingIsReadyBeforeTheManifestIsKnown() throws Exception {
     TableReader reader = foldAndRestart();
     assertThat(ready(reader, BATCHED, key(0), "missing")).containsExactly(NOT_READY, NOT_READY);
-    assertThat(scanReady(reader, CollectedRows.allKeys(Direction.FORWARD), new CollectedRows(HEADS))).isFalse();
+    assertThat(scanReady(reader, CollectedRows.allKeys(Direction.FORWARD), new CollectedRows(HEADS)))
+        .isFalse();
   }
 
   @Test
@@ -72,7 +73,8 @@ class ReadyReadsTest {
 
     assertThat(ready(reader, IMMEDIATE, key(1), "missing")).containsExactly(NOT_READY, CollectedRows.ABSENT);
     for (ReadMode mode : List.of(BATCHED, IMMEDIATE)) {
-      assertThat(ready(reader, mode, key(1), key(ROWS - 1), "missing", key(40))).containsExactly(row(key(1)), NOT_READY, CollectedRows.ABSENT, row(key(40)));
+      assertThat(ready(reader, mode, key(1), key(ROWS - 1), "missing", key(40))).containsExactly(row(key(1)),
+          NOT_READY, CollectedRows.ABSENT, row(key(40)));
     }
   }
 
@@ -83,9 +85,11 @@ class ReadyReadsTest {
     model.put(key(1), 500);
     model.write(0, new LogRecord.Delete(bytes(key(2))));
 
-    assertThat(ready(reader, BATCHED, key(1), key(2), "missing")).containsExactly(NOT_READY, NOT_READY, NOT_READY);
+    assertThat(ready(reader, BATCHED, key(1), key(2), "missing")).containsExactly(NOT_READY, NOT_READY,
+        NOT_READY);
     load(reader, key(0));
-    assertThat(ready(reader, IMMEDIATE, key(1), key(2), "missing")).containsExactly(row(key(1)), CollectedRows.ABSENT, CollectedRows.ABSENT);
+    assertThat(ready(reader, IMMEDIATE, key(1), key(2), "missing")).containsExactly(row(key(1)),
+        CollectedRows.ABSENT, CollectedRows.ABSENT);
   }
 
   @Test
@@ -108,7 +112,8 @@ class ReadyReadsTest {
     load(withRoomForTheIndex, key(0));
 
     assertThat(ready(withRoomForChunks, IMMEDIATE, key(1))).containsExactly(row(key(1)));
-    assertThat(ready(withRoomForTheIndex, IMMEDIATE, key(1), "missing")).containsExactly(NOT_READY, CollectedRows.ABSENT);
+    assertThat(ready(withRoomForTheIndex, IMMEDIATE, key(1), "missing")).containsExactly(NOT_READY,
+        CollectedRows.ABSENT);
     assertThat(ready(withRoomForTheIndex, BATCHED, key(1)).getFirst()).isIn(NOT_READY, row(key(1)));
   }
 
@@ -121,10 +126,12 @@ class ReadyReadsTest {
     load(reader, "at the limit");
     load(reader, "beyond the limit");
 
-    assertThat(ready(reader, BATCHED, "beyond the limit", "at the limit")).containsExactly(NOT_READY, row("at the limit"));
+    assertThat(ready(reader, BATCHED, "beyond the limit", "at the limit")).containsExactly(NOT_READY,
+        row("at the limit"));
     Found whole = row("beyond the limit");
     assertThat(ready(reader, BATCHED, HEADS, "beyond the limit"))
-        .containsExactly(new Found(whole.key(), Bytes.of(Arrays.copyOf(whole.value().array(), ModelImage.HEAD_BYTES)), whole.valueLength()));
+        .containsExactly(new Found(whole.key(),
+            Bytes.of(Arrays.copyOf(whole.value().array(), ModelImage.HEAD_BYTES)), whole.valueLength()));
   }
 
   @Test
@@ -172,7 +179,8 @@ class ReadyReadsTest {
       readyGets += found.equals(NOT_READY) ? 0 : 1;
 
       int from = random.nextInt(ROWS);
-      Range range = new Range(bytes(key(from)), bytes(key(from + 1 + random.nextInt(40))), random.nextBoolean() ? Direction.FORWARD : Direction.REVERSE);
+      Range range = new Range(bytes(key(from)), bytes(key(from + 1 + random.nextInt(40))),
+          random.nextBoolean() ? Direction.FORWARD : Direction.REVERSE);
       Limits limits = random.nextBoolean() ? HEADS : Limits.NONE;
       List<Found> expected = CollectedRows.scan(reference, end(), range, limits);
       CollectedRows page = new CollectedRows(limits);
@@ -190,7 +198,9 @@ class ReadyReadsTest {
 
   private Found row(String key) {
     Bytes value = requireNonNull(model.copyOfSlots().get(0)).get(Bytes.of(bytes(key)));
-    return value == null ? CollectedRows.ABSENT : new Found(Bytes.of(bytes(key)), value, value.array().length);
+    return value == null
+        ? CollectedRows.ABSENT
+        : new Found(Bytes.of(bytes(key)), value, value.array().length);
   }
 
   private At end() {
@@ -200,7 +210,9 @@ class ReadyReadsTest {
   /** The rows fill five chunks. */
   private void fold(int featureLevel) throws StorageException {
     IntStream.range(0, ROWS).forEach(row -> model.put(key(row), 1000));
-    new ManualServer(directory, model, 1, cache -> new BlockStore(store, new DiskCache(cache, 0)).withKeys(keys).atLevel(() -> featureLevel)).settle();
+    new ManualServer(directory, model, 1,
+        cache -> new BlockStore(store, new DiskCache(cache, 0)).withKeys(keys).atLevel(() -> featureLevel))
+        .settle();
   }
 
   private TableReader foldAndRestart() throws StorageException {
@@ -212,7 +224,8 @@ class ReadyReadsTest {
     TableReader reader = new ManualServer(directory, model, 1, cache -> {
       OpenFiles files = OpenFiles.in(cache);
       resources.push(files);
-      DiskCache disk = new DiskCache(files, ManualServer.CACHE_BYTES, DiskCache.Placement.APART, () -> Long.MAX_VALUE);
+      DiskCache disk = new DiskCache(files, ManualServer.CACHE_BYTES, DiskCache.Placement.APART,
+          () -> Long.MAX_VALUE);
       return new BlockStore(store, disk, memoryBytes, Runnable::run).withKeys(keys);
     }).newReader(new TailBudget(tailBytes));
     resources.push(reader);
@@ -234,7 +247,8 @@ class ReadyReadsTest {
     At at = end();
     CollectedRows found = new CollectedRows(limits);
     List<Long> before = requests();
-    reader.getReady(at, Stream.of(names).map(name -> ByteBuffer.wrap(bytes(name))).toList(), mode, found, () -> found.rows.add(NOT_READY));
+    reader.getReady(at, Stream.of(names).map(name -> ByteBuffer.wrap(bytes(name))).toList(), mode, found,
+        () -> found.rows.add(NOT_READY));
     assertThat(requests()).isEqualTo(before);
     return found.rows;
   }
@@ -242,7 +256,8 @@ class ReadyReadsTest {
   private boolean scanReady(TableReader reader, Range range, CollectedRows rows) {
     At at = end();
     List<Long> before = requests();
-    boolean complete = reader.scanReady(at, new KeyRange(ByteBuffer.wrap(range.from()), ByteBuffer.wrap(range.to()), range.direction()), rows);
+    boolean complete = reader.scanReady(at,
+        new KeyRange(ByteBuffer.wrap(range.from()), ByteBuffer.wrap(range.to()), range.direction()), rows);
     assertThat(requests()).isEqualTo(before);
     return complete;
   }

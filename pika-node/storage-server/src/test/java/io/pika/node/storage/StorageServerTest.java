@@ -530,7 +530,8 @@ class StorageServerTest {
   }
 
   private byte[] valueOf(String key) {
-    return requireNonNull(requireNonNull(model.copyOfSlots().get(0)).get(Bytes.of(ModelTable.bytes(key)))).array();
+    return requireNonNull(requireNonNull(model.copyOfSlots().get(0)).get(Bytes.of(ModelTable.bytes(key))))
+        .array();
   }
 
   @Test
@@ -555,7 +556,8 @@ class StorageServerTest {
     At end = new At(0, model.extent().end());
     byte[] cached = ModelTable.bytes("key5");
 
-    assertThat(requireNonNull(direct.get(1, 0, end, cached, Integer.MAX_VALUE)).value()).isEqualTo(valueOf("key5"));
+    assertThat(requireNonNull(direct.get(1, 0, end, cached, Integer.MAX_VALUE)).value())
+        .isEqualTo(valueOf("key5"));
     Row head = requireNonNull(direct.get(1, 0, end, cached, 128));
     assertThat(head.value()).isEqualTo(Arrays.copyOf(valueOf("key5"), 128));
     assertThat(head.valueLength()).isEqualTo(1000);
@@ -564,7 +566,8 @@ class StorageServerTest {
     assertThat(direct.get(2, 0, end, cached, 128)).as("unknown table").isSameAs(Row.NOT_READY);
     assertThat(direct.get(1, 1, end, cached, 128)).as("later WAL recovery").isSameAs(Row.NOT_READY);
 
-    Page page = requireNonNull(direct.scan(1, 0, end, new Range(cached, new byte[]{-1}, Direction.FORWARD), Limits.NONE));
+    Page page = requireNonNull(
+        direct.scan(1, 0, end, new Range(cached, new byte[]{-1}, Direction.FORWARD), Limits.NONE));
     assertThat(page.complete()).isFalse();
     assertThat(page.rows()).as("the rest of the chunk").hasSizeBetween(2, 65);
     assertThat(page.rows().get(1).key()).isEqualTo(ModelTable.bytes("key50"));

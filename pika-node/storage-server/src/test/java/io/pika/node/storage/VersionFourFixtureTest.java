@@ -45,12 +45,16 @@ class VersionFourFixtureTest {
 
   /** Commits the records of two layers and a delta. */
   static void writeRecords(ModelTable model, Fold fold) throws StorageException {
-    model.write(0, IntStream.range(0, TINY_ROWS).mapToObj(row -> new LogRecord.Put(row(row), bytes("v" + row))).toArray(LogRecord.Effect[]::new));
-    model.write(0, put("empty", new byte[0]), put("inline", noise(1, 256)), put("shared1", noise(2, 257)), put("shared2", noise(3, 1000)),
-        put("shared3", noise(4, 1000)), put("alone", noise(5, 9000)), put("two segments", bytes("0123456789".repeat(20_000))));
+    model.write(0, IntStream.range(0, TINY_ROWS)
+        .mapToObj(row -> new LogRecord.Put(row(row), bytes("v" + row))).toArray(LogRecord.Effect[]::new));
+    model.write(0, put("empty", new byte[0]), put("inline", noise(1, 256)), put("shared1", noise(2, 257)),
+        put("shared2", noise(3, 1000)),
+        put("shared3", noise(4, 1000)), put("alone", noise(5, 9000)),
+        put("two segments", bytes("0123456789".repeat(20_000))));
     model.write(3, put("k".repeat(600), noise(6, 300)));
     fold.run();
-    model.write(0, new LogRecord.Delete(row(7)), new LogRecord.DeleteRange(row(200), row(260)), new LogRecord.Put(row(230), noise(7, 400)),
+    model.write(0, new LogRecord.Delete(row(7)), new LogRecord.DeleteRange(row(200), row(260)),
+        new LogRecord.Put(row(230), noise(7, 400)),
         put("compressed", bytes("abcdefg".repeat(10_000))));
     fold.run();
     model.write(0, new LogRecord.Delete(row(8)), put("shared2", noise(8, 500)));
@@ -75,7 +79,8 @@ class VersionFourFixtureTest {
     ManualServer server = new ManualServer(directory, store, model, 2, keysOf(resource));
     server.assertLoadsTheModel();
     assertLookups(server);
-    assertThat(Images.verify(server.blocks, server.table.fetchManifest().getImage(), _ -> {})).isGreaterThan(TINY_ROWS);
+    assertThat(Images.verify(server.blocks, server.table.fetchManifest().getImage(), _ -> {}))
+        .isGreaterThan(TINY_ROWS);
 
     model.put("new", 70_000);
     server.settle();
@@ -92,18 +97,24 @@ class VersionFourFixtureTest {
     assertThat(manifest.getImage().getLayersCount()).isEqualTo(2);
     assertThat(manifest.getImage().getLayers(0).getHasTombstones()).isTrue();
 
-    List<StoredBlock> blocks = StoredBlock.in(store).stream().filter(block -> block.version() == Block.SEGMENTED_VERSION).toList();
-    assertThat(blocks).extracting(StoredBlock::type).containsOnly(Block.DELTA, Block.KEYS, Block.VALUES, Block.INDEX, Block.PACK_LIST);
-    assertThat(blocks).as("the sections of five chunks").filteredOn(block -> block.type() == Block.KEYS).hasSizeGreaterThanOrEqualTo(7);
-    assertThat(blocks).as("a stored segment").anyMatch(block -> block.type() == Block.VALUES && block.length() > 9000 - ModelImage.HEAD_BYTES);
+    List<StoredBlock> blocks = StoredBlock.in(store).stream()
+        .filter(block -> block.version() == Block.SEGMENTED_VERSION).toList();
+    assertThat(blocks).extracting(StoredBlock::type).containsOnly(Block.DELTA, Block.KEYS, Block.VALUES,
+        Block.INDEX, Block.PACK_LIST);
+    assertThat(blocks).as("the sections of five chunks").filteredOn(block -> block.type() == Block.KEYS)
+        .hasSizeGreaterThanOrEqualTo(7);
+    assertThat(blocks).as("a stored segment")
+        .anyMatch(block -> block.type() == Block.VALUES && block.length() > 9000 - ModelImage.HEAD_BYTES);
     assertThat(store.bytes()).as("compressed segments").isLessThan(40_000);
   }
 
   @Test
   void theEncryptedFixtureNeedsItsKey() throws Exception {
     restore(ENCRYPTED);
-    assertThatThrownBy(new ManualServer(directory, store, model, 2)::assertLoadsTheModel).hasMessageContaining("is not available");
-    assertThat(store.objects.values()).noneMatch(object -> new String(object, StandardCharsets.ISO_8859_1).contains("shared2"));
+    assertThatThrownBy(new ManualServer(directory, store, model, 2)::assertLoadsTheModel)
+        .hasMessageContaining("is not available");
+    assertThat(store.objects.values())
+        .noneMatch(object -> new String(object, StandardCharsets.ISO_8859_1).contains("shared2"));
   }
 
   private void assertLookups(ManualServer server) throws StorageException {
@@ -113,9 +124,11 @@ class VersionFourFixtureTest {
     try (TableReader reader = server.newReader(new TailBudget(ManualServer.CACHE_BYTES))) {
       for (Bytes key : keys) {
         CollectedRows found = new CollectedRows(TableReads.Limits.NONE);
-        assertThat(reader.get(new TableReads.At(0, model.extent().end()), List.of(ByteBuffer.wrap(key.array())), found)).isTrue();
+        assertThat(reader.get(new TableReads.At(0, model.extent().end()),
+            List.of(ByteBuffer.wrap(key.array())), found)).isTrue();
         Bytes value = expected.get(key);
-        assertThat(found.rows).containsExactly(value == null ? CollectedRows.ABSENT : new Found(key, value, value.array().length));
+        assertThat(found.rows).containsExactly(
+            value == null ? CollectedRows.ABSENT : new Found(key, value, value.array().length));
       }
     }
   }

@@ -68,7 +68,8 @@ class DirectReadsTest {
   @Test
   void aBatchReadsSeveralKeysInOneAttempt() throws Exception {
     try (Activation node = wake()) {
-      assertThat(IntStream.range(0, KEYS / 5).map(batch -> attemptsToRead(node, 5 * batch, 5 * batch + 5)).boxed().toList()).contains(1);
+      assertThat(IntStream.range(0, KEYS / 5).map(batch -> attemptsToRead(node, 5 * batch, 5 * batch + 5))
+          .boxed().toList()).contains(1);
     }
   }
 
@@ -98,7 +99,8 @@ class DirectReadsTest {
       assertThat(node.engine.getCached(stored(1), Integer.MAX_VALUE, budget)).isNotNull();
       assertThat(node.engine.getCached(stored(KEYS), Integer.MAX_VALUE, budget)).isNull();
 
-      assertThatThrownBy(() -> node.engine.getCached(stored(2), Integer.MAX_VALUE, budget)).isInstanceOf(CacheMissException.class);
+      assertThatThrownBy(() -> node.engine.getCached(stored(2), Integer.MAX_VALUE, budget))
+          .isInstanceOf(CacheMissException.class);
       assertThatThrownBy(() -> scan(node, budget)).isInstanceOf(CacheMissException.class);
       assertThatThrownBy(() -> node.engine.getCached(stored(2))).isInstanceOf(CacheMissException.class);
       assertThat(storage.directReads).hasValue(2);
@@ -130,7 +132,8 @@ class DirectReadsTest {
 
   private Activation wake() throws Exception {
     try (Activation node = new Activation(directory, storage, 16 << 20)) {
-      node.write(0, keys -> IntStream.range(0, KEYS).forEach(key -> keys.put(name(key), Entry.string(value(key), 0))));
+      node.write(0,
+          keys -> IntStream.range(0, KEYS).forEach(key -> keys.put(name(key), Entry.string(value(key), 0))));
     }
     storage.local = true;
     return new Activation(directory, storage, 16 << 20);

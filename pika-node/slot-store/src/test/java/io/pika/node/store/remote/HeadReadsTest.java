@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HeadReadsTest {
   private static final int CACHE_BYTES = 64 << 20;
   private static final int LARGE = 5 << 20;
-  private static final List<Integer> LENGTHS = List.of(Layout.HEAD_BYTES - 1, Layout.HEAD_BYTES, Layout.HEAD_BYTES + 1, Page.SHORT_VALUE_BYTES,
+  private static final List<Integer> LENGTHS = List.of(Layout.HEAD_BYTES - 1, Layout.HEAD_BYTES,
+      Layout.HEAD_BYTES + 1, Page.SHORT_VALUE_BYTES,
       Page.SHORT_VALUE_BYTES + 1, 1000, 20_000, LARGE);
 
   @TempDir Path directory = Path.of("");
@@ -81,13 +82,15 @@ class HeadReadsTest {
   }
 
   private static void assertWhole(KeySpace keys, int length) {
-    assertThat(Arrays.mismatch(requireNonNull(keys.find(name(length))).value(), value(length))).as("first difference in an entry of %d bytes", length)
+    assertThat(Arrays.mismatch(requireNonNull(keys.find(name(length))).value(), value(length)))
+        .as("first difference in an entry of %d bytes", length)
         .isEqualTo(-1);
   }
 
   private Activation wakeWith(List<Integer> lengths) throws Exception {
     try (Activation node = new Activation(directory, storage, CACHE_BYTES)) {
-      lengths.forEach(length -> node.write(0, keys -> keys.put(name(length), Entry.string(value(length), 0))));
+      lengths
+          .forEach(length -> node.write(0, keys -> keys.put(name(length), Entry.string(value(length), 0))));
     }
     return new Activation(directory, storage, CACHE_BYTES);
   }

@@ -137,7 +137,8 @@ class RemoteEngineSimTest {
     byte[] to = random.nextBoolean() ? Layout.DATA_TO : Layout.meta(name(low + random.nextInt(30)));
     List<String> expected = expected(now(slot), from, to);
     List<String> found = new ArrayList<>();
-    try (EngineIterator cached = node.engine.iterateCached(prefix, from, to, new WorkMeter(InstantSource.fixed(Instant.EPOCH)))) {
+    try (EngineIterator cached = node.engine.iterateCached(prefix, from, to,
+        new WorkMeter(InstantSource.fixed(Instant.EPOCH)))) {
       for (cached.seek(from); cached.valid(); cached.next()) {
         found.add(text(cached.key(), cached.value()));
       }

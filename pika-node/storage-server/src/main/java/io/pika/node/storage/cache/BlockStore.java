@@ -264,7 +264,10 @@ public final class BlockStore {
   /** Uploads a delta or pack. Its name is unique, so an existing object can only be an earlier attempt of this request. */
   public void upload(String object, ByteBuffer content) throws StorageException {
     put(object, content);
-    if (cachesObjects() && !cache.isBesideStore()) {
+    if (cache.isBesideStore()) {
+      // Whether this upload is folded at once depends on the space that is left.
+      long _ = cache.measure();
+    } else if (cachesObjects()) {
       cache.write(object, 0, content, Access.SCAN, usage);
     }
   }

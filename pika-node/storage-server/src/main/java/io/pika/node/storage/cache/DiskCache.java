@@ -129,7 +129,8 @@ public final class DiskCache {
     return new Spool(directory, this::charge, isDiskFull() ? fallback : BufferPool.NONE);
   }
 
-  private long measure() {
+  /** The free space of the disk. It may block. */
+  long measure() {
     long bytes = freeSpace.getAsLong();
     freeBytes = bytes;
     return bytes;

@@ -374,7 +374,9 @@ final class TableWorker {
   }
 
   private boolean maintain(FoldPolicy policy, long windowStartMs) throws StorageException {
-    uploader.maintain(policy, windowStartMs);
+    uploader.maintain(
+        policy == FoldPolicy.ACTIVE && stored.isStoreNearlyFull() ? FoldPolicy.LOW_DISK : policy,
+        windowStartMs);
     maintenanceOwed = false;
     // The log of a cache is mostly keys that it has evicted since, so only a fold can show that it is too large.
     meter.stored(id,

@@ -73,7 +73,8 @@ final class TieringReport {
     } else {
       TableTiering.Builder sizes = sizes(table, before);
       // A store that is read in place is all on the local disk.
-      after = sizes.setTable(id).setTenant(table.tenant()).setCachedBytes(options.storeDirectory() == null ? usage.hotBytes() : sizes.getStoredBytes())
+      after = sizes.setTable(id).setTenant(table.tenant())
+          .setCachedBytes(options.storeDirectory() == null ? usage.hotBytes() : sizes.getStoredBytes())
           .setCacheHits(usage.hits()).setCacheMisses(usage.misses())
           .setRequests(usage.gets() + usage.puts() + usage.lists() + usage.deletes()).build();
       known.put(id, after);

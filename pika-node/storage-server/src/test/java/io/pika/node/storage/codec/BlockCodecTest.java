@@ -43,8 +43,10 @@ class BlockCodecTest {
   @ParameterizedTest
   @CsvSource({"false,false", "false,true", "true,false", "true,true"})
   void contentOfAnyLengthSurvives(boolean encrypted, boolean mapped) throws Exception {
-    for (int length : List.of(0, 1, 100, 4096, SEGMENT_BYTES - 1, SEGMENT_BYTES, SEGMENT_BYTES + 1, 2 * SEGMENT_BYTES, 3 * SEGMENT_BYTES + 17, 5, 0)) {
-      for (byte[] raw : List.of(noise(length), text(length), Bytes.concat(text(length / 2), noise(length - length / 2)))) {
+    for (int length : List.of(0, 1, 100, 4096, SEGMENT_BYTES - 1, SEGMENT_BYTES, SEGMENT_BYTES + 1,
+        2 * SEGMENT_BYTES, 3 * SEGMENT_BYTES + 17, 5, 0)) {
+      for (byte[] raw : List.of(noise(length), text(length),
+          Bytes.concat(text(length / 2), noise(length - length / 2)))) {
         try (Spool input = new Spool(directory); Spool stored = new Spool(directory)) {
           byte[] block = encode(mapped ? map(raw, input) : withinAnArray(raw), encrypted ? key : null);
           byte[] decoded = decode(mapped ? map(block, stored) : withinAnArray(block), OBJECT, OFFSET);
@@ -58,7 +60,8 @@ class BlockCodecTest {
   @Test
   void onlyCompressibleContentIsCompressed() throws Exception {
     assertThat(encode(ByteBuffer.wrap(text(8000)), key)).hasSizeLessThan(400);
-    assertThat(encode(ByteBuffer.wrap(noise(SEGMENT_BYTES)), key)).hasSize(ENCRYPTED_HEADER_BYTES + ENCRYPTED_SEGMENT_BYTES + Block.TRAILER_BYTES);
+    assertThat(encode(ByteBuffer.wrap(noise(SEGMENT_BYTES)), key))
+        .hasSize(ENCRYPTED_HEADER_BYTES + ENCRYPTED_SEGMENT_BYTES + Block.TRAILER_BYTES);
   }
 
   @Test
@@ -80,10 +83,13 @@ class BlockCodecTest {
     byte[] raw = noise(100);
     byte[] block = encode(ByteBuffer.wrap(raw), key);
 
-    assertThatThrownBy(() -> decode(ByteBuffer.wrap(block), OBJECT, OFFSET + 1)).hasMessage("object t1/1.pack is damaged: it fails authentication");
-    assertThatThrownBy(() -> decode(ByteBuffer.wrap(block), "t1/2.pack", OFFSET)).hasMessage("object t1/2.pack is damaged: it fails authentication");
+    assertThatThrownBy(() -> decode(ByteBuffer.wrap(block), OBJECT, OFFSET + 1))
+        .hasMessage("object t1/1.pack is damaged: it fails authentication");
+    assertThatThrownBy(() -> decode(ByteBuffer.wrap(block), "t1/2.pack", OFFSET))
+        .hasMessage("object t1/2.pack is damaged: it fails authentication");
     assertDamaged(ByteBuffer.allocate(block.length).put(block).putInt(0, Block.KEYS.magic()).array());
-    assertThat(decode(ByteBuffer.wrap(block), OBJECT, OFFSET)).as("with the codec that has failed").isEqualTo(raw);
+    assertThat(decode(ByteBuffer.wrap(block), OBJECT, OFFSET)).as("with the codec that has failed")
+        .isEqualTo(raw);
   }
 
   @Test
@@ -97,7 +103,9 @@ class BlockCodecTest {
     byte[] trailer = new byte[Block.TRAILER_BYTES];
     byte[] secondAsLast = second.clone();
     secondAsLast[0] |= (byte) 0x80;
-    assertThat(Arrays.mismatch(decode(ByteBuffer.wrap(Bytes.concat(header, first, second, last, trailer)), OBJECT, OFFSET), raw.array())).isEqualTo(-1);
+    assertThat(Arrays.mismatch(
+        decode(ByteBuffer.wrap(Bytes.concat(header, first, second, last, trailer)), OBJECT, OFFSET),
+        raw.array())).isEqualTo(-1);
 
     assertDamaged(Bytes.concat(header, second, first, last, trailer));
     assertDamaged(Bytes.concat(header, second, last, trailer));
@@ -115,7 +123,8 @@ class BlockCodecTest {
     byte[] block = encode(ByteBuffer.wrap(text(8000)), null);
     int segmentAt = Block.HEADER_BYTES + 1;
     for (int rawBytes : List.of(7999, 8001, SEGMENT_BYTES + 1)) {
-      assertDamaged(ByteBuffer.allocate(block.length).put(block).putInt(segmentAt, 1 << 31 | rawBytes).array());
+      assertDamaged(
+          ByteBuffer.allocate(block.length).put(block).putInt(segmentAt, 1 << 31 | rawBytes).array());
     }
     block[segmentAt + 8] ^= 1;
     assertDamaged(block);
@@ -125,7 +134,8 @@ class BlockCodecTest {
   void aMissingKeyIsAnErrorThatNamesTheObject() throws Exception {
     ByteBuffer block = ByteBuffer.wrap(encode(ByteBuffer.wrap(noise(100)), key));
     try (Spool out = new Spool(directory)) {
-      assertThatThrownBy(() -> codecs.decode(block, KeySource.NONE, OBJECT, OFFSET, out)).hasMessageContainingAll(OBJECT, key.id().toString());
+      assertThatThrownBy(() -> codecs.decode(block, KeySource.NONE, OBJECT, OFFSET, out))
+          .hasMessageContainingAll(OBJECT, key.id().toString());
     }
   }
 
@@ -133,7 +143,8 @@ class BlockCodecTest {
   void theKeyOfAnObjectIsHkdfSha256OfItsName() throws Exception {
     byte[] salt = "pika object key".getBytes(StandardCharsets.US_ASCII);
     for (String object : List.of(OBJECT, "", "tábla/" + "x".repeat(200), OBJECT)) {
-      assertThat(key.forObject(object).getEncoded()).isEqualTo(Hkdf.computeHkdf("HmacSha256", secret, salt, object.getBytes(StandardCharsets.UTF_8), 32));
+      assertThat(key.forObject(object).getEncoded()).isEqualTo(
+          Hkdf.computeHkdf("HmacSha256", secret, salt, object.getBytes(StandardCharsets.UTF_8), 32));
     }
   }
 
@@ -144,7 +155,8 @@ class BlockCodecTest {
   }
 
   private static byte[] text(int length) {
-    return Arrays.copyOf("{\"name\":\"pika\"},".repeat(length / 16 + 1).getBytes(StandardCharsets.US_ASCII), length);
+    return Arrays.copyOf("{\"name\":\"pika\"},".repeat(length / 16 + 1).getBytes(StandardCharsets.US_ASCII),
+        length);
   }
 
   private static ByteBuffer withinAnArray(byte[] bytes) {
@@ -178,7 +190,8 @@ class BlockCodecTest {
 
   private byte[] decode(ByteBuffer block, String object, long offset) throws StorageException {
     try (Spool out = new Spool(directory)) {
-      codecs.decode(block, id -> id.equals(key.id()) ? key : KeySource.NONE.forReading(id), object, offset, out);
+      codecs.decode(block, id -> id.equals(key.id()) ? key : KeySource.NONE.forReading(id), object, offset,
+          out);
       byte[] raw = new byte[out.size()];
       out.content().get(raw);
       return raw;
@@ -186,7 +199,8 @@ class BlockCodecTest {
   }
 
   private void assertDamaged(byte[] block) {
-    assertThatThrownBy(() -> decode(ByteBuffer.wrap(block), OBJECT, OFFSET)).isInstanceOf(StorageException.class)
+    assertThatThrownBy(() -> decode(ByteBuffer.wrap(block), OBJECT, OFFSET))
+        .isInstanceOf(StorageException.class)
         .hasMessageStartingWith("object " + OBJECT + " is damaged");
   }
 }

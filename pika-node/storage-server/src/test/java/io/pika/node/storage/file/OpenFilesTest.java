@@ -45,7 +45,8 @@ class OpenFilesTest {
   @Test
   void readsShareADescriptorAndALongRangeIsCut() throws IOException {
     assertReads("a", BLOCKING);
-    assertThat(files.read("a", 7, 150_000, BLOCKING)).isEqualTo(Arrays.copyOfRange(content, 7, 7 + (96 << 10)));
+    assertThat(files.read("a", 7, 150_000, BLOCKING))
+        .isEqualTo(Arrays.copyOfRange(content, 7, 7 + (96 << 10)));
     assertThat(files.readBytes()).isEqualTo(100 + (96 << 10));
     assertOpen(1);
   }
@@ -83,7 +84,8 @@ class OpenFilesTest {
     for (String name : List.of("a", "missing")) {
       assertThat(files.read(name, content.length - 5, 6, BLOCKING)).isNull();
       for (ReadMode mode : List.of(BATCHED, IMMEDIATE)) {
-        assertThatThrownBy(() -> files.read(name, content.length - 5, 6, mode)).isInstanceOf(WouldBlockException.class);
+        assertThatThrownBy(() -> files.read(name, content.length - 5, 6, mode))
+            .isInstanceOf(WouldBlockException.class);
       }
     }
     assertThat(files.readBytes()).isZero();

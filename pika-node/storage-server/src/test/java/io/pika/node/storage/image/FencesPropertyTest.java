@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 class FencesPropertyTest {
   private static final byte[] BYTES = {0, 1, 127, -128, -1};
   /** A word has 16 bits for the slot, and a version 1 index ends with the largest. */
-  private static final List<Integer> SLOTS = List.of(0, 1, 2, 0x7fff, 0x8000, 0xfffe, 0xffff, 0x10000, Integer.MAX_VALUE);
+  private static final List<Integer> SLOTS = List.of(0, 1, 2, 0x7fff, 0x8000, 0xfffe, 0xffff, 0x10000,
+      Integer.MAX_VALUE);
 
   private final Random random = new Random(1);
 
@@ -28,7 +29,8 @@ class FencesPropertyTest {
       int slot = slot();
       byte[] prefix = extend(new byte[0], random.nextInt(20));
       int outlierPercent = List.of(0, 5, 50).get(page % 3);
-      List<SlotKey> lastKeys = Stream.generate(() -> key(slot, prefix, outlierPercent)).limit(random.nextInt(page % 2 == 0 ? 6 : 150)).distinct().sorted().toList();
+      List<SlotKey> lastKeys = Stream.generate(() -> key(slot, prefix, outlierPercent))
+          .limit(random.nextInt(page % 2 == 0 ? 6 : 150)).distinct().sorted().toList();
       Fences fences = new Fences(lastKeys.stream().map(FencesPropertyTest::chunkEndingAt).toList());
 
       List<SlotKey> targets = new ArrayList<>(lastKeys);
@@ -45,7 +47,8 @@ class FencesPropertyTest {
     if (random.nextInt(100) >= outlierPercent) {
       return SlotKey.of(slot, extend(prefix, random.nextInt(12)));
     }
-    return SlotKey.of(random.nextBoolean() ? slot : slot(), extend(Arrays.copyOf(prefix, random.nextInt(prefix.length + 1)), random.nextInt(4)));
+    return SlotKey.of(random.nextBoolean() ? slot : slot(),
+        extend(Arrays.copyOf(prefix, random.nextInt(prefix.length + 1)), random.nextInt(4)));
   }
 
   private int slot() {
@@ -62,6 +65,7 @@ class FencesPropertyTest {
   }
 
   private static IndexEntry chunkEndingAt(SlotKey last) {
-    return IndexEntry.of(ChunkRef.newBuilder().setSlot(last.slot()).setLastKey(ByteString.copyFrom(Keys.copy(last.key()))).build(), BlockRef.getDefaultInstance());
+    return IndexEntry.of(ChunkRef.newBuilder().setSlot(last.slot())
+        .setLastKey(ByteString.copyFrom(Keys.copy(last.key()))).build(), BlockRef.getDefaultInstance());
   }
 }
