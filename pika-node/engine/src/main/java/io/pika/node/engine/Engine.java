@@ -56,6 +56,9 @@ public sealed interface Engine permits StoreEngine, EmptyEngine {
   /** For wiring and diagnostics. Empty on a node without a store. */
   Optional<SlotExecutor> executor();
 
+  /** Whether it runs the tables of several tenants. */
+  default boolean isShared() { return executor().filter(SlotExecutor::isShared).isPresent(); }
+
   default Optional<Store> store() {
     return executor().map(SlotExecutor::store);
   }

@@ -151,7 +151,6 @@ public final class Batch {
   /** So many keys are about to be asked for, in a batch that has not begun or has been {@linkplain #forget forgotten}. Its time is now. */
   void renew(int keys) {
     nowMs = clock.millis();
-    meter.renewReads();
     views.expect(keys);
     undos.ensureCapacity(keys);
   }

@@ -99,6 +99,7 @@ public final class StringsInPlace {
     keys = count;
     overwritten.clear();
     batch.renew(count);
+    batch.meter().renewReads();
     return batch;
   }
 

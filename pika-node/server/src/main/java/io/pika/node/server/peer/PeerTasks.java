@@ -1,7 +1,6 @@
 package io.pika.node.server.peer;
 
 import io.pika.node.engine.Engine;
-import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.FrameProgress;
 import io.pika.node.engine.task.RunResult;
@@ -147,7 +146,7 @@ final class PeerTasks {
     ready = new ArrayList<>();
     if (discarded
         || (lastTurns.isEmpty() && all.size() <= MAX_BATCH && allWaiting.hasRoom() && memory.isPlentiful())) {
-      if (engine.executor().filter(SlotExecutor::isShared).isPresent()) {
+      if (engine.isShared()) {
         // A table's tasks side by side share one request for their uncached keys.
         all.sort(Comparator.comparingInt(SlotTask::table));
       }
