@@ -31,10 +31,6 @@ final class WalShipper implements AutoCloseable {
   private static final Duration MAX_OUTAGE = Duration.ofSeconds(15);
   /** How often a table at its WAL limit asks whether there is room again. */
   private static final Duration FULL_POLL = Duration.ofMillis(500);
-  /** The write rate in the last quarter below the WAL limit, so that a bulk load slows down instead of failing. */
-  private static final long THROTTLED_BYTES_PER_MS = 8 << 10;
-  private static final long MAX_THROTTLE_MS = 250;
-
   private final AttachedTable table;
   private final TableFrames frames;
   private final Wal wal;
@@ -173,8 +169,9 @@ final class WalShipper implements AutoCloseable {
         table.committed(batch.remaining(), extent.end());
         delay.committed(framesInBatch, batch.remaining(), frames.unshippedBytes(), nanos);
         commits.commit(position, started, extent);
-        if (extent.retainedBytes() > extent.limitBytes() / 4 * 3) {
-          Thread.sleep(Math.min(MAX_THROTTLE_MS, batch.remaining() / THROTTLED_BYTES_PER_MS));
+        Duration pause = WriteThrottle.pauseAfter(batch.remaining(), extent);
+        if (pause.isPositive()) {
+          Thread.sleep(pause);
         }
         return;
       } catch (WalException error) {

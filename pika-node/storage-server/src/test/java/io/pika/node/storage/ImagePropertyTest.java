@@ -5,17 +5,22 @@ import static io.pika.node.storage.ModelTable.noise;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.FeatureLevel;
+import io.pika.core.rpc.StorageProto.Image;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.image.ImageEdit;
 import io.pika.node.storage.image.ImageReader;
 import io.pika.node.storage.image.Images;
 import io.pika.node.storage.image.LayerMerge;
+import io.pika.node.storage.tree.Partitioning;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ImagePropertyTest {
   private static final int KEYS = 600;
   private static final int ROUNDS = 25;
+  private static final List<Partitioning> SIZES = List.of(Partitioning.DEFAULT, new Partitioning(20_000, 3, 4000, 3),
+      new Partitioning(600, 2, 100, 2));
   /** The head, the longest inline value, and the longest value that shares a value block, without and with its head. */
   private static final List<Integer> LENGTH_LIMITS = List.of(128, 256, 8192, 8192 + 128);
 
@@ -36,7 +43,7 @@ class ImagePropertyTest {
   private final Random random = new Random();
 
   static IntStream seeds() {
-    return IntStream.rangeClosed(1, Integer.getInteger("pika.image.seeds", 8));
+    return IntStream.rangeClosed(1, Integer.getInteger("pika.image.seeds", 12));
   }
 
   @ParameterizedTest
@@ -54,22 +61,48 @@ class ImagePropertyTest {
       write(model, List.of(20, 3000, 20_000).get(seed % 3));
       model.assertContents();
       List<ImageEdit> edits = new ArrayList<>(List.of(model.startFold()));
-      int layers = model.image.getLayersCount();
-      if (layers > 0 && random.nextBoolean()) {
-        int from = random.nextInt(layers);
-        edits.add(random.nextInt(2), new LayerMerge(model.image, from, random.nextInt(from, layers) + 1)
-            .run(model.blocks, model::newPack, () -> {}));
+      Partitioning sizes = SIZES.get(seed <= 4 ? 0 : 1 + seed / 3 % 2);
+      Optional<LayerMerge> merge = randomMerge(model.image);
+      if (merge.isPresent()) {
+        edits.add(random.nextInt(2), merge.get().run(model.blocks, model::newPack, sizes, () -> {}));
       }
       edits.forEach(edit -> model.image = edit.applyTo(model.image));
       model.collect();
+      runSteps(model, sizes, random.nextInt(8));
       read(model, new ImageReader(readers, model.image));
       if (seed % 2 == 1) {
         readHeads(model, new ImageReader(readers, model.image));
       }
     }
+    runSteps(model, SIZES.get(1), Integer.MAX_VALUE);
+    model.assertContents();
     AtomicLong verified = new AtomicLong();
     Images.verify(readers, model.image, verified::addAndGet);
     assertThat(verified).hasValue(model.image.getRawBytes());
+  }
+
+  private Optional<LayerMerge> randomMerge(Image image) {
+    int layers = image.getLayersCount();
+    if (layers == 0 || random.nextBoolean()) {
+      return Optional.empty();
+    }
+    int from = random.nextInt(layers);
+    int to = random.nextInt(from, layers) + 1;
+    return image.getLayersList().subList(from, to).stream().allMatch(layer -> layer.getMerge() == 0)
+        ? Optional.of(new LayerMerge(image, from, to))
+        : Optional.empty();
+  }
+
+  /** A step lists exactly the objects that the image loses. */
+  private void runSteps(ModelImage model, Partitioning sizes, int steps) throws StorageException {
+    for (int step = 0; step < steps && !LayerMerge.open(model.image).isEmpty(); step++) {
+      List<LayerMerge> open = LayerMerge.open(model.image);
+      Set<String> lost = new HashSet<>(model.store.objects.keySet());
+      model.image = open.get(random.nextInt(open.size())).run(model.blocks, model::newPack, sizes, () -> {}).applyTo(model.image);
+      model.collect();
+      lost.removeAll(model.store.objects.keySet());
+      assertThat(model.image.getRetired().getObjectsList()).containsExactlyInAnyOrderElementsOf(lost);
+    }
   }
 
   private void write(ModelImage model, int maxValueBytes) {

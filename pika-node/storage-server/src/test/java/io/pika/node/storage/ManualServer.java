@@ -17,6 +17,7 @@ import io.pika.node.storage.history.Manifests;
 import io.pika.node.storage.read.TableReader;
 import io.pika.node.storage.read.TailBudget;
 import io.pika.node.storage.table.FoldPolicy;
+import io.pika.node.storage.table.LayerWork;
 import io.pika.node.storage.table.ManifestCache;
 import io.pika.node.storage.table.StoredTable;
 import io.pika.node.storage.table.TableSeeder;
@@ -39,13 +40,14 @@ final class ManualServer {
   final Path directory;
   final BlockStore blocks;
   final StoredTable table;
-  final TableUploader uploader;
+  TableUploader uploader;
   /** The start of the retention window; by default no history is kept. */
   long windowStartMs = Long.MAX_VALUE;
 
   private final ModelTable model;
   private final Deque<Runnable> folds = new ArrayDeque<>();
   private final Deque<Runnable> merges = new ArrayDeque<>();
+  private final Deque<Runnable> collections = new ArrayDeque<>();
 
   ManualServer(Path parent, ObjectStore store, ModelTable model, long generation) {
     this(parent, store, model, generation, KeySource.NONE);
@@ -69,6 +71,12 @@ final class ManualServer {
 
   }
 
+  /** Must precede the uploader's first use. Collections then wait for {@link #runCollection}. */
+  ManualServer with(LayerWork work) {
+    uploader = new TableUploader(table, new TableUploader.Executors(folds::add, merges::add, collections::add), work);
+    return this;
+  }
+
   void runFold() {
     if (!folds.isEmpty()) {
       folds.remove().run();
@@ -78,6 +86,14 @@ final class ManualServer {
   void runMerge() {
     if (!merges.isEmpty()) {
       merges.removeLast().run();
+    }
+  }
+
+  boolean isCollecting() { return !collections.isEmpty(); }
+
+  void runCollection() {
+    if (isCollecting()) {
+      collections.remove().run();
     }
   }
 
@@ -94,6 +110,7 @@ final class ManualServer {
       uploader.maintain(FoldPolicy.SUSPENDED, windowStartMs);
       runFold();
       runMerge();
+      runCollection();
     } while (uploader.isFolding() || uploader.needsMaintenance(FoldPolicy.SUSPENDED, windowStartMs));
   }
 

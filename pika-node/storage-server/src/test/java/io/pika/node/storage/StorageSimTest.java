@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.node.log.LogRecord;
 import io.pika.node.storage.history.ManifestContents;
 import io.pika.node.storage.table.FoldPolicy;
+import io.pika.node.storage.table.LayerWork;
+import io.pika.node.storage.tree.Partitioning;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,12 +39,13 @@ class StorageSimTest {
   private final List<ModelTable> abandoned = new ArrayList<>();
   private int nextTable = 2;
   private long retentionMs;
+  private boolean partitions;
   private long generation = 1;
   private int runningLoads;
   private int checkedLoads;
 
   static IntStream seeds() {
-    return IntStream.rangeClosed(1, Integer.getInteger("pika.storage.seeds", 3));
+    return IntStream.rangeClosed(1, Integer.getInteger("pika.storage.seeds", 4));
   }
 
   @ParameterizedTest
@@ -52,6 +55,7 @@ class StorageSimTest {
     model.wal().readBytes = 1000 + seed;
     model.clockMs = 1000;
     retentionMs = seed % 2 * 60L;
+    partitions = seed % 4 >= 2;
     store.delaysPut = () -> random.nextInt(25) == 0;
     startServer();
     store.before = this::disturb;
@@ -105,11 +109,12 @@ class StorageSimTest {
   }
 
   private ManualServer serverOf(ModelTable table) {
-    return new ManualServer(directory, store, table, generation);
+    ManualServer server = new ManualServer(directory, store, table, generation);
+    return partitions ? server.with(new LayerWork(new Partitioning(10_000, 3, 4000, 3))) : server;
   }
 
   private ManualServer startServer() {
-    servers.add(new ManualServer(directory, store, model, generation));
+    servers.add(serverOf(model));
     if (servers.size() > 3) {
       servers.removeFirst();
     }
@@ -148,7 +153,10 @@ class StorageSimTest {
         case 7 -> server.settle();
         case 8 -> load(server);
         case 9 -> server.runMerge();
-        case 10 -> store.completeDelayedPuts();
+        case 10 -> {
+          store.completeDelayedPuts();
+          server.runCollection();
+        }
         case 11 -> branch(model, server);
         case 12, 13 -> useBranch();
         case 14 -> server.uploader.collectWithoutWrites(server.windowStartMs, Long.MAX_VALUE);

@@ -45,6 +45,11 @@ public record ObjectName(String key, long number) {
     return String.format(Locale.ROOT, "%smanifests/%016d.manifest", prefix, number);
   }
 
+  /** Sorts after all data with a lower number, and before the rest. */
+  public static String dataFrom(String prefix, long number) {
+    return String.format(Locale.ROOT, "%sdata/%016d", prefix, number);
+  }
+
   public static String newDelta(Serverless.Storage storage, long number) {
     return unique(storage, number) + ".delta";
   }

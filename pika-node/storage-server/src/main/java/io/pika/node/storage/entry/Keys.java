@@ -56,6 +56,11 @@ public final class Keys {
     return bound.limit() == BOUND_BYTES || bound.limit() == VERSION_1_BOUND_BYTES;
   }
 
+  /** Whether a bound that this release has made is certainly the whole key. */
+  public static boolean isWhole(ByteBuffer bound) {
+    return bound.limit() < BOUND_BYTES;
+  }
+
   /** Whether only the whole key behind a bound can tell its order to another key. */
   public static boolean isAmbiguous(ByteBuffer key, ByteBuffer bound) {
     return mayBeCut(bound) && key.limit() >= bound.limit() && key.slice(0, bound.limit()).equals(bound);

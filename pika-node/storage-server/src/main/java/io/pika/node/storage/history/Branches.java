@@ -24,10 +24,9 @@ public final class Branches {
    * @param content has the number of the source's manifest, and some or all of its objects
    */
   public Manifest share(String sourcePrefix, Manifest content, String targetPrefix) throws StorageException {
-    Set<String> objects = ManifestContents.objects(blocks, content);
-    if (!objects.isEmpty()) {
-      new References(blocks).acquire(targetPrefix, objects);
-      new Manifests(blocks, sourcePrefix).checkRetained(content);
+    if (new References(blocks).acquire(targetPrefix, sourcePrefix, content)) {
+
+  new Manifests(blocks, sourcePrefix).checkRetained(content);
     }
     return start(targetPrefix, content.toBuilder().setOriginPrefix(sourcePrefix).build());
   }
@@ -58,7 +57,7 @@ public final class Branches {
   public Manifest start(String prefix, Manifest content) throws StorageException {
     blocks.putManifest(ObjectName.manifest(prefix, 1), content.toBuilder().setNumber(1).setGeneration(1)
         .clearPublisher().clearStagingFrom().clearHistoryFrom().clearRetiredBytes().clearExpiredBytes()
-        .clearHistoryLimited()
+        .clearHistoryLimited().setImage(content.getImage().toBuilder().clearRetired())
         .setHistoryFromMs(Math.max(content.getOriginTimeMs(), content.getTimeMs())).build());
     return new Manifests(blocks, prefix).newest()
         .orElseThrow(() -> StorageException.unavailable(prefix + " was deleted while it was being created"));

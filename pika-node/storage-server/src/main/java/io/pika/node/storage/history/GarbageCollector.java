@@ -5,39 +5,89 @@ import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.cache.CopyName;
 import io.pika.node.storage.format.ObjectName;
+import io.pika.node.storage.image.Cancellation;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the objects that neither a retained manifest nor a reference reaches. It acts only on decisions that are in the object store: a
- * published {@code history_from}, a tombstone or, if the store refuses those writes, deleted manifests. Each call deletes a bounded number
- * of objects and returns true when nothing is left to do. One thread at a time.
+ * published {@code history_from}, a tombstone or, if the store refuses those writes, deleted manifests. It examines a bounded number of
+ * names at a time. Each call returns true when nothing is left to do. One thread at a time.
  */
 public final class GarbageCollector {
   static final String TOMBSTONE_DIRECTORY = "dropped/";
+
   private static final Logger LOG = LoggerFactory.getLogger(GarbageCollector.class);
-  /** Small, because the table's uploads wait meanwhile. */
-  private static final int MAX_DELETES_PER_COLLECT = 64;
-  private static final int MAX_DELETES_PER_DROP = 128;
+  private static final int BATCH_OBJECTS = 1000;
+  private static final int BATCH_MANIFESTS = 32;
+  /** A drop takes turns with the uploads of other tables. */
+  private static final int MAX_REQUESTS_PER_DROP = 128;
+  /** How many single deletes a full batch counts as. */
+  private static final int BATCH_WEIGHT = 32;
+
+  /** Removes the objects that must stay from a set. */
+  private interface Filter {
+    void removeFrom(Set<String> objects) throws StorageException;
+  }
 
   private final BlockStore blocks;
   private final References references;
+  private final Cancellation cancellation;
   private int deletesLeft;
 
   public GarbageCollector(BlockStore blocks) {
-    this.blocks = blocks;
-    this.references = new References(blocks);
+    this(blocks, () -> {});
   }
 
-  /** Deletes the history that the head has given up, and what crashed uploads left before it. */
+  public GarbageCollector(BlockStore blocks, Cancellation cancellation) {
+    this.blocks = blocks;
+    this.references = new References(blocks);
+    this.cancellation = cancellation;
+  }
+
+  /**
+   * Deletes the history that the head has given up, and what crashed uploads left in that time. It examines only what was written or
+   * retired then, so its cost does not grow with the table.
+   */
   public boolean collect(String prefix, Manifest head) throws StorageException {
-    deletesLeft = MAX_DELETES_PER_COLLECT;
+    deletesLeft = Integer.MAX_VALUE;
+    Manifests manifests = new Manifests(blocks, prefix);
+    Manifest oldest = manifests.oldestRetained(head);
+    ReachableObjects live = new ReachableObjects(blocks, manifests, oldest);
+    List<ArchivedManifest> expired = expired(manifests, head);
+    // What follows the last one of a full page is not known yet.
+    int count = Math.min(expired.size(), Listing.PAGE_KEYS - 1);
+    for (int from = 0; from < count; from += BATCH_MANIFESTS) {
+      int to = Math.min(count, from + BATCH_MANIFESTS);
+      Optional<Candidates> candidates = to < expired.size()
+          ? Candidates.of(manifests, expired.subList(from, to), expired.get(to))
+          : Candidates.of(manifests, expired.subList(from, to), oldest);
+      if (candidates.isEmpty()) {
+        return sweepLive(prefix, head);
+      }
+      long settledBelow = ManifestContents.settledBelow(oldest);
+      if (!deleteData(prefix, candidates.get().listFrom(), Math.min(settledBelow, candidates.get().listTo()), live::removeFrom)
+          || !deleteUnused(prefix, candidates.get().retired().stream()
+              .filter(key -> key.startsWith(prefix) && isSettled(prefix, key, settledBelow)).toList(), live::removeFrom)
+          || !releaseLinks(prefix, live.owners())) {
+        return false;
+      }
+      deleteExpired(prefix, expired.subList(from, to));
+    }
+    return expired.isEmpty() ? releaseLinks(prefix, live.owners()) : count == expired.size();
+  }
+
+  /** Like {@link #collect}, but examines all the table's objects. */
+  public boolean sweep(String prefix, Manifest head) throws StorageException {
+    deletesLeft = Integer.MAX_VALUE;
     return sweepLive(prefix, head);
   }
 
@@ -46,7 +96,7 @@ public final class GarbageCollector {
     if (blocks.listKeys(prefix, "", 1).isEmpty()) {
       return true;
     }
-    deletesLeft = MAX_DELETES_PER_DROP;
+    deletesLeft = MAX_REQUESTS_PER_DROP;
     try {
       references.put(tombstone(prefix), prefix, List.of());
     } catch (StorageException refused) {
@@ -68,71 +118,105 @@ public final class GarbageCollector {
   private boolean sweepLive(String prefix, Manifest head) throws StorageException {
     Manifests manifests = new Manifests(blocks, prefix);
     Manifest oldest = manifests.oldestRetained(head);
-    Set<String> live;
-    try {
-      live = ManifestContents.objects(blocks, oldest);
-    } catch (StorageException e) {
-      throw manifests.diagnose(e, oldest.getNumber());
+    ReachableObjects live = new ReachableObjects(blocks, manifests, oldest);
+    if (!deleteData(prefix, 0, ManifestContents.settledBelow(oldest), live::removeFrom) || !releaseLinks(prefix, live.owners())) {
+      return false;
     }
-    Set<String> shared = references.sharedObjects(prefix).orElse(null);
-    long settledBelow = oldest.getStagingFrom() > 0 ? oldest.getStagingFrom() : oldest.getNumber() + 1;
-    return shared != null
-        && deleteData(prefix, settledBelow, key -> live.contains(key) || shared.contains(key))
-        && releaseLinks(prefix, live.stream().map(ObjectName::prefixOf).collect(Collectors.toSet()))
-        // These go last: after a crash they show that a collection is unfinished.
-        && deleteAll(
-            manifests.oldestArchived().stream().filter(archived -> archived.number() < head.getHistoryFrom())
-                .map(archived -> archived.key(prefix)).toList());
+    deleteExpired(prefix, expired(manifests, head));
+    return true;
+  }
+
+  private static List<ArchivedManifest> expired(Manifests manifests, Manifest head) throws StorageException {
+    return manifests.oldestArchived().stream().filter(archived -> archived.number() < head.getHistoryFrom()).toList();
+  }
+
+  /** These go last: after a crash they show that a collection is unfinished. */
+  private void deleteExpired(String prefix, List<ArchivedManifest> expired) throws StorageException {
+    blocks.deleteAll(expired.stream().map(archived -> archived.key(prefix)).toList());
   }
 
   private boolean sweepDropped(String prefix) throws StorageException {
     for (String directory : List.of(Descriptors.DIRECTORY, ObjectName.MANIFESTS, ArchivedManifest.DIRECTORY,
         Catalog.RECOVERED_DIRECTORY)) {
-      if (!deleteAll(blocks.listKeys(prefix + directory, "", deletesLeft + 1))) {
+      Listing keys = new Listing(blocks, prefix + directory);
+      while (keys.hasNext()) {
+        if (!delete(keys.next())) {
+          return false;
+        }
+      }
+    }
+    // Asked first, because whoever releases the last reference later needs the tombstone to finish the job.
+    boolean shared = references.exist(prefix);
+    return deleteData(prefix, 0, Long.MAX_VALUE, _ -> {}) && deleteCopies(prefix) && releaseLinks(prefix, Set.of())
+        && (shared || references.exist(prefix) || delete(tombstone(prefix)));
+  }
+
+  /** They are listed before the references, which a standby writes first. In a replica, a reference may not have arrived yet. */
+  private boolean deleteCopies(String prefix) throws StorageException {
+    for (Listing keys = new Listing(blocks, prefix + CopyName.DIRECTORY); !blocks.isReplica() && keys.hasNext();) {
+      List<CopyName> copies = keys.take(BATCH_OBJECTS).stream().flatMap(key -> CopyName.parse(key).stream()).toList();
+      Set<String> unused = copies.stream().map(CopyName::original).collect(Collectors.toCollection(HashSet::new));
+      if (!references.removeShared(prefix, unused, _ -> true)
+          || !deleteInBatch(copies.stream().filter(copy -> unused.contains(copy.original())).map(CopyName::key).toList())) {
         return false;
       }
     }
-    // Listed before the references, which a standby writes first. In a replica, a reference may not have arrived yet.
-    List<String> copies = blocks.isReplica()
-        ? List.of()
-        : new Listing(blocks, prefix + CopyName.DIRECTORY).toList();
-    Set<String> shared = references.sharedObjects(prefix).orElse(null);
-    return shared != null && deleteData(prefix, Long.MAX_VALUE, shared::contains)
-        && deleteInBatch(copies.stream().flatMap(key -> CopyName.parse(key).stream())
-            .filter(copy -> !shared.contains(copy.original())).map(CopyName::key).toList())
-        && releaseLinks(prefix, Set.of())
-        && (!shared.isEmpty() || delete(tombstone(prefix)));
+    return true;
   }
 
-  private boolean deleteData(String prefix, long belowNumber, Predicate<String> isReachable)
-      throws StorageException {
-    List<String> garbage = new ArrayList<>();
-    for (Listing keys = new Listing(blocks, prefix + ObjectName.DATA); garbage.size() <= deletesLeft
-        && keys.hasNext();) {
+  /** Lists the data whose numbers are in [from, to). */
+  private boolean deleteData(String prefix, long from, long to, Filter live) throws StorageException {
+    Listing keys = new Listing(blocks, prefix + ObjectName.DATA, from == 0 ? "" : ObjectName.dataFrom(prefix, from));
+    List<String> batch = new ArrayList<>();
+    while (keys.hasNext()) {
       ObjectName name = ObjectName.parse(prefix, keys.next()).orElse(null);
-      if (name != null && name.number() >= belowNumber) {
+      if (name != null && name.number() >= to) {
         break;
       }
-      if (name != null && !isReachable.test(name.key())) {
-        garbage.add(name.key());
+      if (name != null) {
+        batch.add(name.key());
+      }
+      if (batch.size() == BATCH_OBJECTS) {
+        if (!deleteUnused(prefix, batch, live)) {
+          return false;
+        }
+        batch.clear();
       }
     }
-    return deleteInBatch(garbage);
+    return deleteUnused(prefix, batch, live);
+  }
+
+  private static boolean isSettled(String prefix, String key, long settledBelow) {
+    return ObjectName.parse(prefix, key).filter(name -> name.number() < settledBelow).isPresent();
+  }
+
+  private boolean deleteUnused(String prefix, List<String> candidates, Filter live) throws StorageException {
+    cancellation.check();
+    Set<String> garbage = new TreeSet<>(candidates);
+    live.removeFrom(garbage);
+    return references.removeShared(prefix, garbage, _ -> true) && deleteInBatch(List.copyOf(garbage));
   }
 
   private boolean deleteInBatch(List<String> garbage) throws StorageException {
-    int count = Math.min(garbage.size(), deletesLeft);
-    deletesLeft -= count;
-    blocks.deleteAll(garbage.subList(0, count));
-    return count == garbage.size();
+    for (List<String> batch : garbage.stream().gather(Gatherers.windowFixed(BATCH_OBJECTS)).toList()) {
+      if (deletesLeft <= 0) {
+        return false;
+      }
+      deletesLeft -= Math.min(batch.size(), BATCH_WEIGHT);
+      blocks.deleteAll(batch);
+    }
+    return true;
   }
 
+  /** A tree's pages and packs can have different owners, and the packs are protected only through the pages. So such links go together. */
   private boolean releaseLinks(String holder, Set<String> ownersInUse) throws StorageException {
-    for (References.Link link : references.links(holder)) {
-      if (!ownersInUse.contains(link.ownerPrefix())) {
+    List<References.Link> links = references.links(holder);
+    boolean needsTrees = links.stream().anyMatch(link -> link.hasTrees() && ownersInUse.contains(link.ownerPrefix()));
+    for (References.Link link : links) {
+      if (!ownersInUse.contains(link.ownerPrefix()) && !(needsTrees && link.hasTrees())) {
         // Not counted, because each call repeats it for every ancestor until the link is gone.
         blocks.delete(link.reference());
-        if (!sweepReleased(holder, link.ownerPrefix()) || !delete(link.key())) {
+        if (!sweepReleased(holder, link) || !delete(link.key())) {
           return false;
         }
       }
@@ -141,24 +225,26 @@ public final class GarbageCollector {
   }
 
   /** A standby leaves its primary's objects to the replication, because a reference that protects them may not have arrived yet. */
-  private boolean sweepReleased(String holder, String owner) throws StorageException {
+  private boolean sweepReleased(String holder, References.Link link) throws StorageException {
+    String owner = link.ownerPrefix();
     ObjectCopies copies = new ObjectCopies(blocks, holder);
     if (!copies.isForeign(owner)) {
-      return sweepOwner(owner);
+      return sweepOwner(owner, link.manifest());
     }
     List<String> unused = copies.unused(owner).orElse(null);
-    return unused != null && deleteInBatch(unused) && (blocks.isReplica() || sweepOwner(owner));
+    return unused != null && deleteInBatch(unused) && (blocks.isReplica() || sweepOwner(owner, link.manifest()));
   }
 
-  /** The owner may be suspended or dropped, so whoever releases its objects also deletes them. */
-  private boolean sweepOwner(String prefix) throws StorageException {
+  /** The owner may be suspended or dropped, so whoever releases its objects also deletes them. While it retains the
+   * manifest that was shared, its collections have kept nothing for the holder. */
+  private boolean sweepOwner(String prefix, long sharedManifest) throws StorageException {
     Manifests manifests = new Manifests(blocks, prefix);
     try {
       if (manifests.isDropped()) {
         return sweepDropped(prefix);
       }
       Optional<Manifest> head = manifests.newest();
-      return head.isEmpty() || sweepLive(prefix, head.get());
+      return head.isEmpty() || (sharedManifest > 0 && !manifests.precedesHistory(sharedManifest)) || sweepLive(prefix, head.get());
     } catch (StorageException e) {
       if (e.kind() != StorageException.Kind.BROKEN) {
         throw e;
@@ -169,17 +255,8 @@ public final class GarbageCollector {
     }
   }
 
-  private boolean deleteAll(List<String> keys) throws StorageException {
-    for (String key : keys) {
-      if (!delete(key)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   private boolean delete(String key) throws StorageException {
-    if (deletesLeft == 0) {
+    if (deletesLeft <= 0) {
       return false;
     }
     deletesLeft--;

@@ -40,11 +40,16 @@ final class Listing {
     return after;
   }
 
-  List<String> toList() throws StorageException {
+  /** The next keys, at most so many. */
+  List<String> take(int count) throws StorageException {
     List<String> keys = new ArrayList<>();
-    while (hasNext()) {
+    while (keys.size() < count && hasNext()) {
       keys.add(next());
     }
     return keys;
+  }
+
+  List<String> toList() throws StorageException {
+    return take(Integer.MAX_VALUE);
   }
 }

@@ -3,6 +3,7 @@ package io.pika.node.storage.history;
 import io.pika.core.rpc.HistoryProto.StoredState;
 import io.pika.core.rpc.StorageProto.Delta;
 import io.pika.core.rpc.StorageProto.Image;
+import io.pika.core.rpc.StorageProto.Layer;
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.core.rpc.StorageProto.SlotCheckpoint;
 import io.pika.node.storage.StorageException;
@@ -10,6 +11,8 @@ import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.cache.CopyName;
 import io.pika.node.storage.format.ObjectName;
 import io.pika.node.storage.image.Images;
+import io.pika.node.storage.tree.PackTree;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -39,15 +42,48 @@ public final class ManifestContents {
     return sizes;
   }
 
+  /** Like {@link #objects}, without those of partitioned layers. So it does not grow with the table. */
+  static NavigableSet<String> unpartitionedObjects(BlockStore blocks, Manifest manifest) throws StorageException {
+    NavigableSet<String> objects = new TreeSet<>(Images.objects(blocks,
+        Images.layers(manifest.getImage()).stream().filter(layer -> !PackTree.isPartitioned(layer)).toList()).keySet());
+    manifest.getDeltasList().forEach(delta -> objects.add(delta.getBlock().getObject()));
+    return objects;
+  }
+
+  static List<Layer> partitionedLayers(Manifest manifest) {
+    return manifest.getImage().getLayersList().stream().filter(PackTree::isPartitioned).toList();
+  }
+
+  /** Data with a lower number is in this manifest or an earlier one, or will never be published. */
+  public static long settledBelow(Manifest manifest) {
+    return manifest.getStagingFrom() > 0 ? manifest.getStagingFrom() : manifest.getNumber() + 1;
+  }
+
   /** Checks that every object exists. */
   public static void checkAll(BlockStore blocks, Manifest manifest) throws StorageException {
     checkExist(blocks, objects(blocks, manifest));
   }
 
+  /** Checks that the deltas and the unpartitioned layers are whole, and that the oldest partitioned layer has its first pack. */
+  public static void checkRecent(BlockStore blocks, Manifest manifest) throws StorageException {
+    checkExist(blocks, unpartitionedObjects(blocks, manifest));
+    checkExist(blocks, oldestPack(blocks, manifest));
+  }
+
+  /** A lifecycle rule would remove it first. */
+  private static Set<String> oldestPack(BlockStore blocks, Manifest manifest) throws StorageException {
+    List<Layer> layers = partitionedLayers(manifest);
+    return layers.isEmpty()
+        ? Set.of()
+        : Set.of(PackTree.of(blocks, layers.getLast()).firstPacks(1).getFirst().getBlock().getObject());
+  }
+
   /** Checks that objects exist: all of a small table, and the oldest of a large one, which a lifecycle rule would remove first. */
   public static void spotCheck(BlockStore blocks, Manifest manifest) throws StorageException {
-    NavigableSet<String> unseen = objects(blocks, manifest);
-    for (int page = 0; page < MAX_CHECKED_PAGES && !unseen.isEmpty(); page++) {
+    Set<String> oldest = oldestPack(blocks, manifest);
+    NavigableSet<String> unseen = oldest.isEmpty() ? objects(blocks, manifest) : new TreeSet<>(oldest);
+
+  for (int page = 0; page < MAX_CHECKED_PAGES && !unseen.isEmpty(); page++) {
       String first = unseen.first();
       String justBefore = first.substring(0, first.length() - 1);
       blocks.listKeys(ObjectName.prefixOf(first) + ObjectName.DATA, justBefore, Listing.PAGE_KEYS)
@@ -85,19 +121,18 @@ public final class ManifestContents {
         key -> CopyName.parse(key).filter(counts).map(CopyName::original));
   }
 
-  /** Lists one directory of each owner, only from the first of its objects to the last. */
-  private static void removeListed(BlockStore blocks, NavigableSet<String> objects,
-      UnaryOperator<String> keyStart,
+  /** Lists one directory of each owner. Each page starts at the first of the objects that no page has passed. */
+  private static void removeListed(BlockStore blocks, NavigableSet<String> objects, UnaryOperator<String> keyStart,
       Function<String, Optional<String>> objectOfKey) throws StorageException {
-    for (String owner : objects.stream().map(ObjectName::prefixOf).distinct().toList()) {
-      String first = keyStart.apply(objects.tailSet(owner, true).getFirst());
-      String last = objects.headSet(owner + Character.MAX_VALUE, true).getLast();
-      String end = keyStart.apply(last) + Character.MAX_VALUE;
-      Listing keys = new Listing(blocks, first.substring(0, first.lastIndexOf('/') + 1),
-          first.substring(0, first.length() - 1));
-      for (String key = ""; key.compareTo(end) < 0 && keys.hasNext();) {
-        key = keys.next();
-        objectOfKey.apply(key).ifPresent(objects::remove);
+    String after = "";
+    for (String object : List.copyOf(objects)) {
+      String start = keyStart.apply(object);
+      String directory = start.substring(0, start.lastIndexOf('/') + 1);
+      while (objects.contains(object) && after.compareTo(start + Character.MAX_VALUE) < 0) {
+        String justBefore = start.substring(0, start.length() - 1);
+        List<String> keys = blocks.listKeys(directory, after.compareTo(justBefore) > 0 ? after : justBefore, Listing.PAGE_KEYS);
+        keys.forEach(key -> objectOfKey.apply(key).ifPresent(objects::remove));
+        after = keys.size() < Listing.PAGE_KEYS ? directory + Character.MAX_VALUE : keys.getLast();
       }
     }
   }

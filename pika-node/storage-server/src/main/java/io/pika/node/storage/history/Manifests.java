@@ -80,7 +80,11 @@ public final class Manifests {
   }
 
   public Manifest read(ArchivedManifest archived) throws StorageException {
-    return find(archived.key(prefix), archived.number()).orElseThrow(() -> expired(archived.number()));
+    return find(archived).orElseThrow(() -> expired(archived.number()));
+  }
+
+  Optional<Manifest> find(ArchivedManifest archived) throws StorageException {
+    return find(archived.key(prefix), archived.number());
   }
 
   /** Gives up the oldest archived manifest without a write. Its objects may be collected from then on. */

@@ -6,6 +6,7 @@ import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.cache.CopyName;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /**
@@ -87,10 +89,13 @@ public final class ObjectCopies {
     List<CopyName> copies = new ArrayList<>();
     keys.forEach(key -> CopyName.parse(key).filter(copy -> !replica || copy.cluster().equals(cluster))
         .ifPresent(copies::add));
-    return new References(blocks)
-        .sharedObjects(owner,
-            holder -> replica ? !isForeign(holder) : !clusterOf(holder).equals(clusterOf(owner)))
-        .map(needed -> copies.stream().filter(copy -> !needed.contains(copy.original())).map(CopyName::key)
-            .toList());
+    Set<String> unneeded = copies.stream().map(CopyName::original).collect(Collectors.toCollection(HashSet::new));
+    if (!new References(blocks).removeShared(owner, unneeded,
+        holder -> replica ? !isForeign(holder) : !clusterOf(holder).equals(clusterOf(owner)))) {
+      return Optional.empty();
+    }
+    return Optional.of(copies.stream().filter(copy -> unneeded.contains(copy.original())).map(CopyName::key)
+
+  .toList());
   }
 }

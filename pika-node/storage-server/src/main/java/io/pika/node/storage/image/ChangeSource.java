@@ -80,9 +80,8 @@ final class ChangeSource implements EntrySource {
     return requireNonNull(entry);
   }
 
-  /** The changes stay open: they belong to the caller. */
   @Override
   public void close() {
-    entry = null;
+    // The changes belong to the caller, and the scan may go on over other layers.
   }
 }

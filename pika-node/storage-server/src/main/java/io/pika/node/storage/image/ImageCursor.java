@@ -8,6 +8,8 @@ import io.pika.node.storage.entry.Entry;
 import io.pika.node.storage.entry.EntryKind;
 import io.pika.node.storage.entry.Keys;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +18,15 @@ import org.jspecify.annotations.Nullable;
  * {@link #next} or {@link #close}. After an error it can only be closed. One thread.
  */
 public final class ImageCursor implements AutoCloseable {
-  private final MergingIterator entries;
-  private final Scan scan;
+  /** Opens the sources of a part of the scan, newest first. */
+  interface Sources {
+    List<? extends EntrySource> open(Scan part) throws StorageException;
+  }
+
+  private final Deque<Scan> laterParts = new ArrayDeque<>(0);
+  private Sources laterSources = _ -> List.of();
+  private MergingIterator entries;
+  private Scan scan;
   private long remaining;
   private long stepsLeft = Long.MAX_VALUE;
   private @Nullable Entry entry;
@@ -28,6 +37,25 @@ public final class ImageCursor implements AutoCloseable {
     this.remaining = maxEntries;
   }
 
+  /** Goes on with other parts of the scan, each of which is opened when it is reached. */
+  ImageCursor followedBy(List<Scan> parts, Sources sources) {
+    laterParts.addAll(parts);
+    laterSources = sources;
+    return this;
+  }
+
+  private boolean nextKey() throws StorageException {
+    while (!entries.next()) {
+      if (laterParts.isEmpty()) {
+        return false;
+      }
+      entries.close();
+      scan = laterParts.remove();
+      entries = new MergingIterator(laterSources.open(scan), scan);
+    }
+    return true;
+  }
+
   /** After so many entries and tombstones, {@link #next} throws a {@link WouldBlockException}. */
   ImageCursor passingAtMost(long steps) {
     stepsLeft = steps;
@@ -35,7 +63,7 @@ public final class ImageCursor implements AutoCloseable {
   }
 
   public boolean next() throws StorageException {
-    while (remaining > 0 && entries.next()) {
+    while (remaining > 0 && nextKey()) {
       if (--stepsLeft < 0) {
         throw new WouldBlockException();
       }

@@ -10,4 +10,9 @@ public interface ImageEdit {
    * @throws IllegalStateException if another job has replaced this job's input
    */
   Image applyTo(Image current);
+
+  /** The size of the packs and tree pages that the image no longer uses afterwards. */
+  default long retiredBytes() {
+    return 0;
+  }
 }

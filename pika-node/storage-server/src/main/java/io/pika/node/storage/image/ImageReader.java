@@ -10,10 +10,12 @@ import io.pika.node.storage.entry.EntryKind;
 import io.pika.node.storage.entry.Keys;
 import io.pika.node.storage.entry.SlotKey;
 import io.pika.node.storage.file.ReadMode;
+import io.pika.node.storage.tree.Bounds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +64,9 @@ public final class ImageReader {
     int hash = BloomFilter.hash(target.key());
     IndexPrefetch prefetch = new IndexPrefetch(target);
     for (Layer layer : layers) {
+      if (!Bounds.covers(layer, target)) {
+        continue;
+      }
       LayerReader reader = new LayerReader(blocks, layer, Access.POINT, prefetch);
       if (mayAffect(reader, target, target, hash)) {
         LayerSource source = new LayerSource(reader, Scan.ALL, Access.POINT, 0, maxValueBytes);
@@ -110,6 +115,44 @@ public final class ImageReader {
     if (scan.from().compareTo(scan.to()) >= 0) {
       return new ImageCursor(List.of(), scan, 0);
     }
+    List<Scan> parts = split(scan);
+    return new ImageCursor(within(parts.getFirst()).seekSources(parts.getFirst()), parts.getFirst(), Long.MAX_VALUE)
+        .followedBy(parts.subList(1, parts.size()), part -> within(part).seekSources(part))
+        .passingAtMost(blocks.mode().maxSteps());
+  }
+
+  /** Cuts a scan at the bounds of open merges, so that each part has one list of layers. The parts are in the scan's order. */
+  private List<Scan> split(Scan scan) {
+    List<Scan> parts = new ArrayList<>(1);
+    SlotKey from = scan.from();
+    if (hasOpenMerge()) {
+      for (SlotKey bound : layers.stream().map(Bounds::from).sorted().toList()) {
+        if (bound.compareTo(from) > 0 && bound.compareTo(scan.to()) < 0) {
+          parts.add(new Scan(from, bound, scan.direction()));
+          from = bound;
+        }
+      }
+    }
+    parts.add(new Scan(from, scan.to(), scan.direction()));
+    return scan.isForward() ? parts : parts.reversed();
+  }
+
+  private boolean hasOpenMerge() {
+    for (Layer layer : layers) {
+      if (layer.hasFrom()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private ImageReader within(Scan part) {
+    return hasOpenMerge()
+        ? new ImageReader(blocks, layers.stream().filter(layer -> Bounds.covers(layer, part.from())).toList(), maxValueBytes)
+        : this;
+  }
+
+  private List<LayerSource> seekSources(Scan scan) throws StorageException {
     IndexPrefetch prefetch = new IndexPrefetch(scan.start());
     boolean filtered = Keys.inOneCollection(scan.from().key(), scan.to().key());
     List<LayerReader> relevant = new ArrayList<>();
@@ -122,16 +165,16 @@ public final class ImageReader {
     }
 
     prefetchChunks(relevant, scan);
-    return new ImageCursor(relevant.stream()
+    return relevant.stream()
         .map(
             layer -> new LayerSource(layer, scan, Access.SEEK, SCAN_READ_AHEAD_BYTES / relevant.size(),
                 maxValueBytes))
-        .toList(), scan, Long.MAX_VALUE).passingAtMost(blocks.mode().maxSteps());
+        .toList();
   }
 
   /** Reads the whole table without filling the caches. */
   public ImageCursor scanAll() {
-    return new ImageCursor(bulkSources(Scan.ALL), Scan.ALL, Long.MAX_VALUE);
+    return bulkScan(Scan.ALL, List.of());
   }
 
   /** Also applies newer changes, which it consumes. */
@@ -141,7 +184,7 @@ public final class ImageReader {
 
   /** Reads a whole slot without filling the caches. */
   public ImageCursor scanSlot(int slot) {
-    return new ImageCursor(bulkSources(Scan.ofSlot(slot)), Scan.ofSlot(slot), Long.MAX_VALUE);
+    return bulkScan(Scan.ofSlot(slot), List.of());
   }
 
   /** Also applies newer changes. It consumes those up to the slot, so they can serve several slots in ascending order. */
@@ -150,12 +193,15 @@ public final class ImageReader {
   }
 
   private ImageCursor overlay(SortedChanges newer, Scan scan) {
-    List<EntrySource> sources = new ArrayList<>(bulkSources(scan));
-    sources.addFirst(new ChangeSource(newer, scan));
-    return new ImageCursor(sources, scan, Long.MAX_VALUE);
+    return bulkScan(scan, List.of(new ChangeSource(newer, scan)));
   }
 
-  /** Each layer reads ahead in proportion to its size. */
+  private ImageCursor bulkScan(Scan scan, List<EntrySource> newer) {
+    return new ImageCursor(List.of(), scan, Long.MAX_VALUE).followedBy(split(scan),
+        part -> Stream.concat(newer.stream(), within(part).bulkSources(part).stream()).toList());
+  }
+
+  /** Each layer must count for the whole scan, and reads ahead in proportion to its size. */
   List<LayerSource> bulkSources(Scan scan) {
     double total = Images.rawBytes(layers);
     return layers.stream()
@@ -171,7 +217,7 @@ public final class ImageReader {
     long budgetBytes = blocks.indexPages().capacityBytes();
     for (Layer layer : layers) {
       LayerReader reader = open(layer);
-      budgetBytes -= warm(reader, reader.root(), budgetBytes);
+      budgetBytes -= layer.hasFrom() ? 0 : warm(reader, reader.root(), budgetBytes);
     }
   }
 
@@ -220,7 +266,7 @@ public final class ImageReader {
       List<Callable<?>> reads = new ArrayList<>();
       for (Layer layer : layers) {
         LayerReader reader = open(layer);
-        if (!reader.hasCachedPath(key)) {
+        if (Bounds.covers(layer, key) && !reader.hasCachedPath(key)) {
           reads.add(() -> reader.chunkFrom(key) != null);
         }
       }

@@ -5,6 +5,7 @@ import io.pika.core.rpc.StorageProto.Image;
 import io.pika.core.rpc.StorageProto.Layer;
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.core.rpc.StorageProto.Pack;
+import io.pika.core.rpc.StorageProto.Retired;
 import io.pika.core.rpc.StorageProto.SlotCheckpoint;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.Access;
@@ -12,6 +13,7 @@ import io.pika.node.storage.cache.BlockReader;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.entry.SlotKey;
 import io.pika.node.storage.format.Block;
+import io.pika.node.storage.tree.PackTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +21,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,13 +74,24 @@ public final class Images {
         .setLiveBytes(Math.min(liveBytes, rawBytes(layers))).build();
   }
 
-  /** Every object that the image needs, with its size. Reads one block for each layer. */
+  /** Every object that the image needs, with its size. Its cost grows with the image. */
   public static SortedMap<String, Long> objects(BlockStore blocks, Image image) throws StorageException {
+    return objects(blocks, layers(image));
+  }
+
+  public static SortedMap<String, Long> objects(BlockStore blocks, List<Layer> layers) throws StorageException {
     SortedMap<String, Long> objects = new TreeMap<>();
-    packs(blocks, layers(image)).forEach(pack -> objects.put(pack.getObject(), pack.getBytes()));
+    for (Layer layer : layers) {
+      if (PackTree.isPartitioned(layer)) {
+        objects.putAll(PackTree.of(blocks, layer).objects());
+      } else {
+        packs(blocks, List.of(layer)).forEach(pack -> objects.put(pack.getObject(), pack.getBytes()));
+      }
+    }
     return objects;
   }
 
+  /** For layers that are not partitioned. */
   static List<Pack> packs(BlockStore blocks, List<Layer> layers) throws StorageException {
     List<Pack> packs = new ArrayList<>();
     for (Layer layer : layers) {
@@ -102,12 +114,22 @@ public final class Images {
     long liveBytes = estimateLiveBytes(blocks, source, added);
     Map<Integer, Long> replyBytes = changes.replies.measure(source.getImage().getReplyBytesMap(),
         new ImageReader(blocks, stack(added, source.getImage())));
+    return foldEdit(blocks, source, added, liveBytes, replyBytes);
+  }
+
+  /** The edit of a fold that has written at most one layer. */
+  public static ImageEdit foldEdit(BlockStore blocks, Manifest source, List<Layer> added, long liveBytes,
+      Map<Integer, Long> replyBytes) {
+    Image.Builder folded = Image.newBuilder().setWalEnd(source.getWalEnd()).setTimeMs(source.getTimeMs())
+        .addAllSlots(source.getSlotsList()).putAllReplyBytes(replyBytes);
+    if (blocks.writesSections()) {
+      folded.setRetired(Retired.getDefaultInstance());
+    }
     return current -> {
       if (current.getWalEnd() != source.getImage().getWalEnd()) {
         throw new IllegalStateException("the image has advanced since the fold started");
       }
-      return assemble(Image.newBuilder().setWalEnd(source.getWalEnd()).setTimeMs(source.getTimeMs())
-          .addAllSlots(source.getSlotsList()).putAllReplyBytes(replyBytes), stack(added, current), liveBytes);
+      return assemble(folded, stack(added, current), liveBytes);
     };
   }
 
@@ -171,13 +193,13 @@ public final class Images {
 
   /**
    * Downloads every block, and checks each chunk against the index, its filter and the pack list. The progress adds up to the image's
-   * raw bytes. Returns the number of entries in all layers.
+   * raw bytes, unless a merge is open. Returns the number of entries in all layers.
    */
   public static long verify(BlockStore blocks, Image image, Progress progress) throws StorageException {
     long entries = 0;
     for (Layer layer : layers(image)) {
       LayerReader reader = new LayerReader(blocks, layer, Access.VERIFY);
-      Set<String> packs = reader.packs().stream().map(Pack::getObject).collect(Collectors.toSet());
+      Set<String> packs = objects(blocks, List.of(layer)).keySet();
       IndexCursor index = new IndexCursor(reader, Scan.ALL);
       SlotKey previous = SlotKey.MIN;
       for (IndexEntry indexed = index.seek(SlotKey.MIN); indexed != null; indexed = index.next()) {

@@ -13,16 +13,19 @@ final class IndexCursor {
   /** As a read-ahead: not even the rest of the chunk. */
   static final long ONLY_NEEDED_BLOCKS = -1;
 
-  private record Frame(IndexNode node, int steps) {}
+  /** The steps from {@code end} on lead to no entry. */
+  private record Frame(IndexNode node, int steps, int end) {}
 
   private final LayerReader layer;
   private final Scan scan;
+  private final @Nullable SlotKey lowerBound;
   /** From the root to the current chunk. */
   private final List<Frame> path = new ArrayList<>(3);
 
   IndexCursor(LayerReader layer, Scan scan) {
     this.layer = layer;
     this.scan = scan;
+    this.lowerBound = layer.lowerBound();
   }
 
   /** Moves to the first chunk that is not entirely behind a key. Null if there is none. */
@@ -31,9 +34,10 @@ final class IndexCursor {
     path.clear();
     IndexNode node = layer.root();
     while (true) {
-      int steps = search(node, target);
-      path.add(new Frame(node, steps));
-      if (node.isLeaf() || steps == node.entries().size()) {
+      Frame all = enter(node);
+      int steps = search(all, target);
+      path.add(new Frame(node, steps, all.end()));
+      if (node.isLeaf() || steps == all.end()) {
         return descend();
       }
       node = layer.page(node.get(steps, scan).block());
@@ -44,6 +48,12 @@ final class IndexCursor {
   IndexEntry next() throws StorageException {
     step();
     return descend();
+  }
+
+  /** For a reverse scan that has passed the first chunk: whether a deleted gap reaches from there down to the layer's bound. */
+  boolean endsInDeletedGap() throws StorageException {
+    IndexEntry first = lowerBound == null || scan.isForward() ? null : new IndexCursor(layer, Scan.ALL).seek(SlotKey.MIN);
+    return first != null && first.deletedBefore();
   }
 
   /** The caller closes the chunk. */
@@ -59,7 +69,7 @@ final class IndexCursor {
   private void step() {
     if (!path.isEmpty()) {
       Frame frame = path.removeLast();
-      path.add(new Frame(frame.node(), frame.steps() + 1));
+      path.add(new Frame(frame.node(), frame.steps() + 1, frame.end()));
     }
   }
 
@@ -67,24 +77,35 @@ final class IndexCursor {
   private @Nullable IndexEntry descend() throws StorageException {
     while (!path.isEmpty()) {
       Frame frame = path.getLast();
-      if (frame.steps() == frame.node().entries().size()) {
+      if (frame.steps() == frame.end()) {
         path.removeLast();
         step();
       } else if (frame.node().isLeaf()) {
         return frame.node().get(frame.steps(), scan);
       } else {
-        path.add(new Frame(layer.page(frame.node().get(frame.steps(), scan).block()), 0));
+        path.add(enter(layer.page(frame.node().get(frame.steps(), scan).block())));
       }
     }
     return null;
   }
 
-  private int search(IndexNode node, SlotKey target) throws StorageException {
-    if (scan.isForward() && Keys.isNeverAmbiguous(target.key())) {
-      return node.fences().countBefore(target);
+  /** Leaves out the entries that are certainly below the layer's bound. */
+  private Frame enter(IndexNode node) {
+    int hidden = lowerBound == null ? 0 : node.fences().countBefore(lowerBound);
+    while (lowerBound != null && hidden > 0 && !lowerBound.isAfter(node.entries().get(hidden - 1).last())) {
+      hidden--;
     }
-    int low = 0;
-    for (int high = node.entries().size(); low < high;) {
+    int size = node.entries().size();
+    return scan.isForward() ? new Frame(node, hidden, size) : new Frame(node, 0, size - hidden);
+  }
+
+  private int search(Frame frame, SlotKey target) throws StorageException {
+    IndexNode node = frame.node();
+    if (scan.isForward() && Keys.isNeverAmbiguous(target.key())) {
+      return Math.max(frame.steps(), node.fences().countBefore(target));
+    }
+    int low = frame.steps();
+    for (int high = frame.end(); low < high;) {
       int middle = (low + high) >>> 1;
       if (isBehind(node, middle, target)) {
         low = middle + 1;
@@ -108,6 +129,6 @@ final class IndexCursor {
       }
     }
     IndexNode child = layer.page(entry.block());
-    return isBehind(child, child.entries().size() - 1, target);
+    return isBehind(child, enter(child).end() - 1, target);
   }
 }

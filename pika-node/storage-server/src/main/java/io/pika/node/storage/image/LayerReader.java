@@ -16,6 +16,7 @@ import io.pika.node.storage.entry.SlotKey;
 import io.pika.node.storage.file.ReadMode;
 import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.Spool;
+import io.pika.node.storage.tree.Bounds;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,12 @@ final class LayerReader {
 
   IndexNode root() throws StorageException {
     return layer.hasUnlayered() ? IndexNode.rootOf(layer.getUnlayered()) : page(layer.getRoot(), rootRange());
+  }
+
+  /** The key from which the layer counts; null if that is the start. What the index has before it may be deleted. */
+  @Nullable
+  SlotKey lowerBound() {
+    return layer.hasFrom() ? Bounds.from(layer) : null;
   }
 
   boolean isLarge() { return layer.getRawBytes() >= LARGE_RAW_BYTES; }

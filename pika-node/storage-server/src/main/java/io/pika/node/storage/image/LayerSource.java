@@ -97,6 +97,10 @@ final class LayerSource implements EntrySource {
     indexed = next;
     steps = 0;
     key = next == null ? null : scan.near(next);
+    if (next == null && index.endsInDeletedGap()) {
+      // The other end of the gap has been merged away. Any key below the scan can stand for it.
+      key = SlotKey.MIN;
+    }
     if (key != null && Keys.mayBeCut(key.key())) {
       load();
     }
@@ -138,7 +142,7 @@ final class LayerSource implements EntrySource {
 
   @Override
   public boolean deletedBehind() {
-    return scan.isForward() ? deletedBefore() : deletedAfter();
+    return scan.isForward() ? deletedBefore() : indexed == null || deletedAfter();
   }
 
   @Override

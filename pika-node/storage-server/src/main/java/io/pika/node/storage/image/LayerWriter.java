@@ -30,6 +30,7 @@ final class LayerWriter implements AutoCloseable {
   private final boolean writesSections;
   private ChunkWriter chunk;
   private boolean hasTombstones;
+  private long rawBytes;
 
   LayerWriter(BlockStore blocks, List<Pack> reusable, Supplier<String> names) {
     this.blocks = blocks;
@@ -37,6 +38,18 @@ final class LayerWriter implements AutoCloseable {
     index = new IndexWriter(packs);
     writesSections = blocks.writesSections();
     chunk = newChunk();
+  }
+
+  /** For one pack of a partitioned layer, which ends with {@link #finishPack}. */
+  static LayerWriter ofOnePack(BlockStore blocks, Supplier<String> names) {
+    LayerWriter writer = new LayerWriter(blocks, List.of(), names);
+    writer.packs.neverSplit();
+    return writer;
+  }
+
+  /** The raw size of the finished chunks. */
+  long rawBytes() {
+    return rawBytes;
   }
 
   private ChunkWriter newChunk() {
@@ -70,9 +83,12 @@ final class LayerWriter implements AutoCloseable {
   }
 
   void add(Entry entry) throws StorageException {
-    if (entry.isRedundant()) {
-      return;
+    if (!entry.isRedundant()) {
+      addAlways(entry);
     }
+  }
+
+  void addAlways(Entry entry) throws StorageException {
     // A large entry gets its own chunk, so that its neighbors are read and rewritten without it.
     if (entry.key().slot() != chunk.slot()
         || entry.key().key().limit() + entry.value().limit() >= Chunk.TARGET_BYTES) {
@@ -100,6 +116,7 @@ final class LayerWriter implements AutoCloseable {
 
   private void index(ChunkRef finished) throws StorageException {
     hasTombstones |= finished.getHasTombstones();
+    rawBytes += finished.getRawBytes();
     index.add(finished);
   }
 
@@ -112,6 +129,12 @@ final class LayerWriter implements AutoCloseable {
     IndexPageRef root = index.finish();
     return List.of(packs.finish().setRoot(root.getBlock()).setRawBytes(root.getRawBytes())
         .setHasTombstones(hasTombstones).build());
+  }
+
+  /** Uploads the pack, which must have an entry, and returns its node for the layer's tree. */
+  IndexPageRef finishPack() throws StorageException {
+    endChunk();
+    return index.finish().toBuilder().setObjectBytes(packs.finishAlone()).setHasTombstones(hasTombstones).build();
   }
 
   @Override

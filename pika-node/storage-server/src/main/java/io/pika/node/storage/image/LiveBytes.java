@@ -10,6 +10,7 @@ import io.pika.node.storage.entry.Entry;
 import io.pika.node.storage.entry.EntryKind;
 import io.pika.node.storage.entry.Keys;
 import io.pika.node.storage.entry.SlotKey;
+import io.pika.node.storage.tree.Bounds;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class LiveBytes implements AutoCloseable {
   private static final int MIN_SAMPLES = 128;
 
-  private record Newer(IndexCursor index, LayerSource entries) {}
+  private record Newer(Layer layer, IndexCursor index, LayerSource entries) {}
 
+  private final Layer sampled;
   private final LayerReader layer;
   private final List<Newer> newer;
   private BlockRef loadedBlock = BlockRef.getDefaultInstance();
@@ -30,10 +32,11 @@ final class LiveBytes implements AutoCloseable {
 
   private LiveBytes(BlockStore blocks, Layer layer, List<Layer> newer) {
     this.layer = new LayerReader(blocks, layer, Access.POINT);
-    this.newer = newer.stream().map(each -> new LayerReader(blocks, each, Access.POINT))
-        .map(each -> new Newer(new IndexCursor(each, Scan.ALL),
-            new LayerSource(each, Scan.ALL, Access.BULK, 0, 0)))
-        .toList();
+    this.sampled = layer;
+    this.newer = newer.stream().map(each -> {
+      LayerReader reader = new LayerReader(blocks, each, Access.POINT);
+      return new Newer(each, new IndexCursor(reader, Scan.ALL), new LayerSource(reader, Scan.ALL, Access.BULK, 0, 0));
+    }).toList();
   }
 
   static long estimate(BlockStore blocks, List<Layer> layers) throws StorageException {
@@ -41,7 +44,7 @@ final class LiveBytes implements AutoCloseable {
     long liveBytes = 0;
     for (int i = 0; i < layers.size(); i++) {
       Layer layer = layers.get(i);
-      if (i == 0 && !layer.getHasTombstones()) {
+      if (i == 0 && !layer.getHasTombstones() && !layer.hasFrom()) {
         liveBytes += layer.getRawBytes();
         continue;
       }
@@ -50,7 +53,8 @@ final class LiveBytes implements AutoCloseable {
       try (LiveBytes sampler = new LiveBytes(blocks, layer, layers.subList(0, i))) {
         for (long at = 0; at < layer.getRawBytes(); at += strideBytes) {
           long weight = Math.min(strideBytes, layer.getRawBytes() - at);
-          liveBytes += sampler.isLive(sampler.layer.root(), at + random.nextLong(weight)) ? weight : 0;
+          long offset = layer.getDroppedRawBytes() + at + random.nextLong(weight);
+          liveBytes += sampler.isLive(sampler.layer.root(), offset) ? weight : 0;
         }
       }
     }
@@ -87,9 +91,12 @@ final class LiveBytes implements AutoCloseable {
 
   /** Keys must ascend. A filter's false positives are too rare to matter here. */
   private boolean isHidden(SlotKey key) throws StorageException {
+    if (!Bounds.covers(sampled, key)) {
+      return true;
+    }
     int hash = BloomFilter.hash(key.key());
     for (Newer each : newer) {
-      IndexEntry chunk = each.index().seek(key);
+      IndexEntry chunk = Bounds.covers(each.layer(), key) ? each.index().seek(key) : null;
       if (chunk != null && (chunk.mayDelete(key, key)
           ? each.entries().lookup(key) != EntryKind.NONE
           : chunk.mayContain(key, hash))) {

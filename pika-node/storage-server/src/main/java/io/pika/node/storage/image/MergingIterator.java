@@ -6,6 +6,7 @@ import io.pika.node.storage.StorageException;
 import io.pika.node.storage.entry.Entry;
 import io.pika.node.storage.entry.EntryKind;
 import io.pika.node.storage.entry.SlotKey;
+import io.pika.node.storage.tree.Bounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -76,6 +77,21 @@ final class MergingIterator implements AutoCloseable {
     return requireNonNull(key);
   }
 
+  /** Whether the gap that leads to the current key, or past the end of the scan, is deleted. */
+  boolean hasDeletedGap() {
+    return hasDeletedGap;
+  }
+
+  /** How many sources have the current key. */
+  int versions() {
+    return current.size();
+  }
+
+  /** The position of the newest of them. */
+  int newestSource() {
+    return sources.indexOf(current.getFirst());
+  }
+
   /** The newest put or delete of the current key, or else the end of a range. Its gap flags are those of one source only. */
   Entry newest() throws StorageException {
     for (EntrySource source : current) {
@@ -86,7 +102,7 @@ final class MergingIterator implements AutoCloseable {
     return current.getFirst().entry();
   }
 
-  /** The entry that replaces those of all sources at the current key. The scan must be {@link Scan#ALL}. */
+  /** The entry that replaces those of all sources at the current key. The scan must be forward. */
   Entry merged() throws StorageException {
     Entry newest = newest();
     boolean insideGap = isInsideDeletedGap();
@@ -110,18 +126,31 @@ final class MergingIterator implements AutoCloseable {
       return null;
     }
     IndexEntry chunk = owner.chunkAhead();
-    if (chunk == null || !wanted.test(chunk) || isInsideDeletedGap()) {
+    if (chunk == null || !wanted.test(chunk) || !isAloneThrough(chunk.last())) {
       return null;
-    }
-    for (EntrySource source : sources) {
-      SlotKey head = source.key();
-      if (!source.equals(owner) && head != null && !head.isAfter(chunk.last())) {
-        return null;
-      }
     }
     current.clear();
     owner.skipChunk();
     return chunk;
+  }
+
+  /** Passes the entries from the current key to a whole key, if they are within the scan and no other source touches them. */
+  boolean takeThrough(SlotKey last) throws StorageException {
+    boolean alone = !scan.endsBefore(last) && isAloneThrough(last);
+    if (alone) {
+      current.removeFirst().skipTo(Bounds.successor(last));
+    }
+    return alone;
+  }
+
+  private boolean isAloneThrough(SlotKey last) {
+    for (EntrySource source : sources) {
+      SlotKey head = source.key();
+      if (!source.equals(current.getFirst()) && head != null && !head.isAfter(last)) {
+        return false;
+      }
+    }
+    return !isInsideDeletedGap();
   }
 
   @Override

@@ -26,6 +26,7 @@ final class PackWriter implements AutoCloseable {
   private final Map<String, Pack.Builder> packs = new TreeMap<>();
   private Pack.@Nullable Builder open;
   private Spool content;
+  private int maxBytes = PACK_BYTES;
 
   /** @param reusable the old packs whose chunks may stay where they are */
   PackWriter(BlockStore blocks, List<Pack> reusable, Supplier<String> names) {
@@ -33,6 +34,17 @@ final class PackWriter implements AutoCloseable {
     this.names = names;
     content = blocks.newSpool();
     reusable.forEach(pack -> packs.put(pack.getObject(), pack.toBuilder().clearLiveBytes()));
+  }
+
+  /** Puts all blocks into one pack. */
+  void neverSplit() {
+    maxBytes = Integer.MAX_VALUE;
+  }
+
+  /** Uploads the only pack, without a pack list, and returns its size. */
+  long finishAlone() throws StorageException {
+    blocks.upload(requireNonNull(open).getObject(), content.content());
+    return content.size();
   }
 
   boolean canReuse(BlockRef block) {
@@ -45,7 +57,7 @@ final class PackWriter implements AutoCloseable {
   }
 
   BlockRef write(Block type, ByteBuffer raw) throws StorageException {
-    if (open != null && content.size() >= PACK_BYTES) {
+    if (open != null && content.size() >= maxBytes) {
       blocks.upload(open.getObject(), content.content());
       content.close();
       content = blocks.newSpool();

@@ -52,6 +52,7 @@ final class TableScheduler implements AutoCloseable {
   private static final int SMALL_UPLOAD_THREADS = 96;
   private static final int FOLD_THREADS = 2;
   private static final int MERGE_THREADS = 3;
+  private static final int COLLECTION_THREADS = 8;
   /** Per WAL group. After a start or takeover, each idle table is read once to learn when its history expires. */
   private static final int MAX_INSPECTIONS = 2;
   /** Tables that have waited this long without a reason are reported before those with larger backlogs. */
@@ -71,6 +72,8 @@ final class TableScheduler implements AutoCloseable {
   private final ExecutorService uploadThreads = Pools.elastic("storage-upload", Integer.MAX_VALUE);
   private final ExecutorService foldThreads = Pools.elastic("storage-fold", Integer.MAX_VALUE);
   private final ExecutorService mergeThreads = Pools.elastic("storage-merge", Integer.MAX_VALUE);
+  private final ExecutorService collectionThreads = Pools.elastic("storage-collect", Integer.MAX_VALUE);
+  private final FairExecutor collections = new FairExecutor(collectionThreads, COLLECTION_THREADS, MAX_QUEUED_JOBS);
   private final FairExecutor uploads = new FairExecutor(uploadThreads, UPLOAD_THREADS, MAX_QUEUED_JOBS);
   private final FairExecutor smallUploads = new FairExecutor(uploadThreads, SMALL_UPLOAD_THREADS,
       MAX_QUEUED_JOBS);
@@ -177,7 +180,7 @@ final class TableScheduler implements AutoCloseable {
   private TableWorker newWorker(Table table) {
     int group = serverless(table).walGroup();
     return new TableWorker(table.id(), new StoredTable(context, table, options.wal().apply(group)),
-        new TableUploader.Executors(thenPoll(folds, table), thenPoll(merges, table)),
+        new TableUploader.Executors(thenPoll(folds, table), thenPoll(merges, table), thenPoll(collections, table)),
         pace, meter, rules, recovery(table));
   }
 
@@ -367,7 +370,7 @@ final class TableScheduler implements AutoCloseable {
       pollers.shutdownNow();
       workers.values().forEach(worker -> worker.stored().retire());
     }
-    List.of(uploads, smallUploads, folds, merges).forEach(FairExecutor::stop);
-    List.of(pollers, uploadThreads, foldThreads, mergeThreads).forEach(Pools::stop);
+    List.of(uploads, smallUploads, folds, merges, collections).forEach(FairExecutor::stop);
+    List.of(pollers, uploadThreads, foldThreads, mergeThreads, collectionThreads).forEach(Pools::stop);
   }
 }

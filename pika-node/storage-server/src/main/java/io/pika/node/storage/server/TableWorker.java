@@ -32,6 +32,7 @@ final class TableWorker {
   private static final int COLLECTIONS_PER_WINDOW = 24;
   private static final long MIN_COLLECTION_INTERVAL_MS = 1000;
   private static final long MAX_COLLECTION_INTERVAL_MS = 300_000;
+  private static final Duration REST_AFTER = Duration.ofMinutes(1);
 
   private interface Job {
     /** Returns false if it made no progress and should not be repeated at once. */
@@ -62,6 +63,7 @@ final class TableWorker {
   /** The end of the deltas that were last folded because of the storage quota. */
   private long quotaFoldEnd;
   private long laggingSinceNanos;
+  private long writtenAtNanos;
   /** How long the backlog has waited only because it is small. */
   private Duration deferred = Duration.ZERO;
   /** The backlog that the meter has been told of. */
@@ -89,6 +91,7 @@ final class TableWorker {
     this.uploader = new TableUploader(stored, executors);
     this.pace = pace;
     this.retryAtNanos = pace.nanos();
+    this.writtenAtNanos = pace.nanos();
   }
 
   StoredTable stored() {
@@ -158,6 +161,9 @@ final class TableWorker {
     if (lagBytes() == 0) {
       laggingSinceNanos = pace.nanos();
       deferred = Duration.ZERO;
+    }
+    if (extent.end() > walEnd) {
+      writtenAtNanos = pace.nanos();
     }
     walStart = Math.max(walStart, extent.start());
     walEnd = Math.max(walEnd, extent.end());
@@ -259,7 +265,10 @@ final class TableWorker {
     if (isSuspended(table)) {
       return FoldPolicy.SUSPENDED;
     }
-    return stored.isStoreNearlyFull() ? FoldPolicy.LOW_DISK : FoldPolicy.ACTIVE;
+    if (stored.isStoreNearlyFull()) {
+      return FoldPolicy.LOW_DISK;
+    }
+    return pace.nanos() - writtenAtNanos < REST_AFTER.toNanos() ? FoldPolicy.ACTIVE : FoldPolicy.RESTING;
   }
 
   private boolean isUploadDue(Table table) {
@@ -375,7 +384,7 @@ final class TableWorker {
 
   private boolean maintain(FoldPolicy policy, long windowStartMs) throws StorageException {
     uploader.maintain(
-        policy == FoldPolicy.ACTIVE && stored.isStoreNearlyFull() ? FoldPolicy.LOW_DISK : policy,
+        (policy == FoldPolicy.ACTIVE || policy == FoldPolicy.RESTING) && stored.isStoreNearlyFull() ? FoldPolicy.LOW_DISK : policy,
         windowStartMs);
     maintenanceOwed = false;
     // The log of a cache is mostly keys that it has evicted since, so only a fold can show that it is too large.

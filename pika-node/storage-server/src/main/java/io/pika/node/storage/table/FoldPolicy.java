@@ -5,9 +5,12 @@ import io.pika.core.rpc.StorageProto.Layer;
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.storage.image.Images;
 import io.pika.node.storage.image.LayerMerge;
+import io.pika.node.storage.tree.PackTree;
+import io.pika.node.storage.tree.Partitioning;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * When to fold deltas into a new layer, and which layers to merge. Filters make layers cheap to read, so merges are as late and as wide
@@ -15,13 +18,15 @@ import java.util.stream.IntStream;
  */
 public enum FoldPolicy {
   /** Keeps write amplification low. */
-  ACTIVE(8 << 20, 32 << 20, 32, 3),
+  ACTIVE(8 << 20, 32 << 20, 32, 3, 2),
+  /** An active table without recent writes has time to merge the garbage of a large image away. */
+  RESTING(8 << 20, 32 << 20, 32, 3, 1.3),
   /** Keeps the next wake short and the stored size small. */
-  SUSPENDED(64 << 10, 2 << 20, 8, 2),
+  SUSPENDED(64 << 10, 2 << 20, 8, 2, 1.3),
   /** Folds every delta, because deletes and overwrites lower the metered size only in a fold. */
-  OVER_QUOTA(1, 1, 1, 3),
+  OVER_QUOTA(1, 1, 1, 3, 2),
   /** Turns deletes into free space soon, because writes are refused until then. */
-  LOW_DISK(1, 1, 1, 2);
+  LOW_DISK(1, 1, 1, 2, 1.3);
 
   /** Uploads wait for the fold when the deltas reach this size. */
   public static final long MAX_TAIL_BYTES = 64 << 20;
@@ -30,17 +35,23 @@ public enum FoldPolicy {
   private static final int TOLERATED_WASTE_BYTES = 1 << 20;
   private static final int MIN_LAYER_LIMIT = 8;
   private static final int MAX_LAYER_LIMIT = 24;
+  private static final long LARGE_IMAGE_BYTES = 1 << 30;
+  private static final int MAX_RUNNING_MERGES = 2;
+  /** Above this, folds wait for the merges, which in turn stalls uploads and slows the writer. */
+  static final int MAX_LAYERS = 64;
 
   private final int minTailBytes;
   private final int maxTailBytes;
   private final int maxDeltas;
   private final int maxSpaceAmplification;
+  private final double maxLargeSpaceAmplification;
 
-  FoldPolicy(int minTailBytes, int maxTailBytes, int maxDeltas, int maxSpaceAmplification) {
+  FoldPolicy(int minTailBytes, int maxTailBytes, int maxDeltas, int maxSpaceAmplification, double maxLargeSpaceAmplification) {
     this.minTailBytes = minTailBytes;
     this.maxTailBytes = maxTailBytes;
     this.maxDeltas = maxDeltas;
     this.maxSpaceAmplification = maxSpaceAmplification;
+    this.maxLargeSpaceAmplification = maxLargeSpaceAmplification;
   }
 
   /** Whether the tail or the image has grown well beyond the point at which a fold or merge starts. */
@@ -79,34 +90,63 @@ public enum FoldPolicy {
   }
 
   /**
-   * The merge to start now, if any. A second one may run on the layers that folds add during a long first one.
+   * The merge or step to start now, if any. While a long merge is under way, others work on the layers that folds have added since. The
+   * newest goes first, because it is the smallest.
    *
-   * @param running the merges that were started and are not yet applied to this image
+   * @param running the jobs that were started and are not yet applied to this image
    * @param roomBytes what the store can still take; a larger merge would fail again and again, and keep smaller ones from running
    */
   public Optional<LayerMerge> nextMerge(Image image, List<LayerMerge> running, long roomBytes) {
     List<Layer> layers = Images.layers(image);
-    if (layers.isEmpty() || running.size() > 1) {
+    if (layers.isEmpty() || running.size() >= MAX_RUNNING_MERGES) {
       return Optional.empty();
     }
-    if (!running.isEmpty()) {
-      int newer = layers.indexOf(running.getFirst().inputs().getFirst());
-      return newer > layerLimit(image)
-          ? Optional.of(cheapestMerge(image, newer, roomBytes))
-          : Optional.empty();
+    List<LayerMerge> waiting = LayerMerge.open(image).stream()
+        .filter(open -> running.stream().noneMatch(job -> job.inputs().equals(open.inputs()))).toList();
+    if (running.isEmpty() && waiting.isEmpty()) {
+      return firstMerge(image, roomBytes);
     }
-    boolean mayHaveGarbage = layers.size() > 1 || layers.getFirst().getHasTombstones();
-    if (mayHaveGarbage && image.getRawBytes() > maxSpaceAmplification * Images.liveBytes(image)
-        && (double) Images.storedBytes(image) * Images.liveBytes(image)
-            / image.getRawBytes() <= (double) roomBytes) {
+    int newer = Stream.concat(running.stream(), waiting.stream())
+        .mapToInt(merge -> layers.indexOf(merge.inputs().getFirst())).min().orElseThrow();
+    int limit = layers.size() >= MAX_LAYERS ? 1 : Math.max(MIN_LAYER_LIMIT, layerLimit(image) >> (running.size() + waiting.size()));
+    return newer > limit ? Optional.of(cheapestMerge(image, newer, roomBytes)) : waiting.stream().findFirst();
+  }
+
+  /** Whether merging all layers would free enough. */
+  boolean hasTooMuchGarbage(Image image) {
+    List<Layer> layers = Images.layers(image);
+    double maxRatio = image.getRawBytes() < LARGE_IMAGE_BYTES ? maxSpaceAmplification : maxLargeSpaceAmplification;
+    return (layers.size() > 1 || layers.stream().anyMatch(Layer::getHasTombstones))
+        && image.getRawBytes() > maxRatio * (double) Images.liveBytes(image);
+  }
+
+  private Optional<LayerMerge> firstMerge(Image image, long roomBytes) {
+    List<Layer> layers = Images.layers(image);
+    if (hasTooMuchGarbage(image) && (double) layers.stream().mapToLong(FoldPolicy::keptDuringMerge).sum() * Images.liveBytes(image)
+        / image.getRawBytes() <= (double) roomBytes) {
       return Optional.of(new LayerMerge(image, 0, layers.size()));
     }
-    if (layers.size() > layerLimit(image)) {
+
+  if (layers.size() > layerLimit(image)) {
       return Optional.of(cheapestMerge(image, layers.size(), roomBytes));
     }
     return IntStream.range(0, layers.size()).filter(at -> isSparse(layers.get(at)))
         .filter(at -> layers.get(at).getStoredBytes() - layers.get(at).getUnusedBytes() <= roomBytes)
         .mapToObj(at -> new LayerMerge(image, at, at + 1)).findFirst();
+  }
+
+  /** A layer that no merge could pass in steps, as earlier releases and restores write it. Merging it alone partitions it. */
+  static Optional<LayerMerge> conversion(Image image, Partitioning sizes, long roomBytes) {
+    List<Layer> layers = Images.layers(image);
+    return IntStream.range(0, layers.size())
+        .filter(at -> !PackTree.isPartitioned(layers.get(at)) && layers.get(at).getMerge() == 0
+            && layers.get(at).getRawBytes() > 2 * sizes.stepBytes() && layers.get(at).getStoredBytes() <= roomBytes / 2)
+        .mapToObj(at -> new LayerMerge(image, at, at + 1)).findFirst();
+  }
+
+  /** A merge frees a partitioned layer step by step, and any other only at its end. */
+  private static long keptDuringMerge(Layer layer) {
+    return PackTree.isPartitioned(layer) ? Math.min(layer.getStoredBytes(), Partitioning.DEFAULT.stepBytes()) : layer.getStoredBytes();
   }
 
   /** With k layers, about k * k / 2 folds fit before any byte is merged twice. */
@@ -123,10 +163,10 @@ public enum FoldPolicy {
     int bestLast = 1;
     for (int from = 0; from < newest; from++) {
       double bytes = layers.get(from).getRawBytes();
-      long storedBytes = layers.get(from).getStoredBytes();
+      long storedBytes = keptDuringMerge(layers.get(from));
       for (int last = from + 1; last < newest; last++) {
         bytes += layers.get(last).getRawBytes();
-        storedBytes += layers.get(last).getStoredBytes();
+        storedBytes += keptDuringMerge(layers.get(last));
         double cost = bytes / ((last - from) * (last - from));
         if (cost < lowestCost && storedBytes <= roomBytes) {
           lowestCost = cost;

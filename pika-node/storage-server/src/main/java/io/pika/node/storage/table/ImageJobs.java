@@ -6,6 +6,7 @@ import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.admission.Pacer;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.format.ObjectName;
+import io.pika.node.storage.history.ManifestContents;
 import io.pika.node.storage.image.Cancellation;
 import io.pika.node.storage.image.ImageEdit;
 import io.pika.node.storage.image.Images;
@@ -13,7 +14,6 @@ import io.pika.node.storage.image.LayerMerge;
 import io.pika.node.storage.image.SortedChanges;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A table's folds and merges. They write their packs on other threads and are published on the uploader's. One thread at a time. */
 final class ImageJobs {
-  /** Above this, folds wait for the merges, which in turn stalls uploads and slows the writer. */
-  private static final int MAX_LAYERS = 64;
-
   private static final class Job {
     /** The number of the manifest that it started from. */
     final long source;
@@ -47,12 +44,14 @@ final class ImageJobs {
   private final StoredTable table;
   private final ManifestPublisher publisher;
   private final TableUploader.Executors executors;
+  private final LayerWork work;
   private final List<Job> jobs = new ArrayList<>();
   private volatile boolean urgent;
   private @Nullable StorageException foldError;
   private @Nullable StorageException mergeError;
 
-  ImageJobs(StoredTable table, ManifestPublisher publisher, TableUploader.Executors executors) {
+  ImageJobs(StoredTable table, ManifestPublisher publisher, TableUploader.Executors executors, LayerWork work) {
+    this.work = work;
     this.table = table;
     this.publisher = publisher;
     this.executors = executors;
@@ -88,27 +87,32 @@ final class ImageJobs {
   void startDue(FoldPolicy policy) throws StorageException {
     Manifest current = publisher.current();
     boolean mayFold = jobs.stream().noneMatch(Job::isFold)
-        && Images.layers(current.getImage()).size() <= MAX_LAYERS;
+        && Images.layers(current.getImage()).size() <= FoldPolicy.MAX_LAYERS;
     if (mayFold && (foldError != null || policy.isDue(current))) {
       start(current, null, names -> fold(current, names));
     }
     List<LayerMerge> running = jobs.stream().flatMap(job -> Stream.ofNullable(job.merge)).toList();
-    LayerMerge merge = policy.nextMerge(current.getImage(), running, table.blocks.storeRoomBytes())
+    long roomBytes = table.blocks.storeRoomBytes();
+    LayerMerge merge = policy.nextMerge(current.getImage(), running, roomBytes)
+        .or(() -> running.isEmpty() && table.blocks.writesSections()
+            ? FoldPolicy.conversion(current.getImage(), work.sizes(), roomBytes)
+            : Optional.empty())
         .orElse(null);
     if (merge != null) {
-      start(current, merge, names -> merge.run(table.blocks, names, paced(WorkKind.MERGE)));
-    } else if (running.isEmpty()) {
+      start(current, merge, names -> work.merge(table.blocks, merge, names, paced(WorkKind.MERGE)));
+
+  } else if (running.isEmpty()) {
       mergeError = null;
     }
     urgent = !jobs.isEmpty()
         && (urgent || policy == FoldPolicy.OVER_QUOTA || FoldPolicy.isFallingBehind(current));
   }
 
-  private void start(Manifest source, @Nullable LayerMerge merge, Staging<ImageEdit> work) {
+  private void start(Manifest source, @Nullable LayerMerge merge, Staging<ImageEdit> staging) {
     // The next number may already be taken by a delayed PUT of a manifest that does not know of this job.
     long number = source.getNumber() + 2;
     FutureTask<ImageEdit> edit = new FutureTask<>(
-        () -> Staging.run(table.blocks, () -> ObjectName.newPack(table.storage, number), work));
+        () -> Staging.run(table.blocks, () -> ObjectName.newPack(table.storage, number), staging));
     (merge == null ? executors.folds() : executors.merges()).execute(edit);
     jobs.add(new Job(source.getNumber(), merge, edit));
   }
@@ -117,7 +121,7 @@ final class ImageJobs {
     try (SortedChanges changes = new SortedChanges(table.blocks)) {
       Cancellation paced = paced(WorkKind.FOLD);
       table.readDeltas(source, changes, paced);
-      return Images.fold(table.blocks, source, changes, names, paced);
+      return work.fold(table.blocks, source, changes, names, paced);
     }
   }
 
@@ -161,9 +165,9 @@ final class ImageJobs {
       throw failure;
     }
     Manifest current = publisher.current();
-    Image image = job.edit.resultNow().applyTo(current.getImage());
+    Image image = withListFrom(job.edit.resultNow().applyTo(current.getImage()), current);
     long retiredBytes = current.getRetiredBytes() + current.getSerializedSize()
-        + (job.isFold() ? foldedBytes(current, image) : mergedBytes(current, image));
+        + (job.isFold() ? foldedBytes(current, image) : job.edit.resultNow().retiredBytes());
     job.attempted = image;
     publisher.archive(current);
     publisher.publish(current.toBuilder().setImage(image).setRetiredBytes(retiredBytes)
@@ -179,11 +183,10 @@ final class ImageJobs {
         .mapToLong(delta -> delta.getBlock().getLength()).sum();
   }
 
-  /** The size of the packs that the image no longer uses. */
-  private long mergedBytes(Manifest current, Image image) throws StorageException {
-    Map<String, Long> unused = Images.objects(table.blocks, current.getImage());
-    unused.keySet().removeAll(Images.objects(table.blocks, image).keySet());
-    return unused.values().stream().mapToLong(Long::longValue).sum();
+  private static Image withListFrom(Image image, Manifest replaced) {
+    return image.hasRetired()
+        ? image.toBuilder().setRetired(image.getRetired().toBuilder().setListFrom(ManifestContents.settledBelow(replaced))).build()
+        : image;
   }
 
   private void remove(Job job, @Nullable StorageException failure) {

@@ -8,6 +8,9 @@ import io.pika.node.storage.image.Images;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,24 +28,34 @@ final class Retention {
     }
   }
 
-  /** Manifests to give up, oldest first, and the manifest that publishes the decision. */
-  private record Expiry(List<ArchivedManifest> manifests, Manifest.Builder draft) {}
+  /**
+   * Manifests to give up, oldest first, and the manifest that publishes the decision.
+   *
+   * @param followsGap whether earlier ones are gone without a published decision, and with them their lists of retired objects
+   */
+  private record Expiry(List<ArchivedManifest> manifests, Manifest.Builder draft, boolean followsGap) {}
 
   private final StoredTable table;
   private final ManifestPublisher publisher;
   private final ImageJobs jobs;
+  private final Executor collections;
   private HistoryLimit limit = HistoryLimit.NONE;
   private @Nullable ArchivedManifest oldest;
   private Sizes oldestSizes = new Sizes(0, 0);
   private Sizes headSizes = new Sizes(0, 0);
   /** The publisher's archive version when {@link #oldest} was read. */
   private long archiveVersion;
+  /** Whether a collection is owed or running. */
   private boolean collecting;
+  /** Whether the next collection, or the last one, is of a gap. */
+  private boolean sweepsGap;
+  private @Nullable Future<Boolean> collection;
   /** Whether archived manifests were deleted that the head still counts as retained. */
   private boolean unpublished;
   private volatile long requestedFromMs;
 
-  Retention(StoredTable table, ManifestPublisher publisher, ImageJobs jobs) {
+  Retention(StoredTable table, ManifestPublisher publisher, ImageJobs jobs, Executor collections) {
+    this.collections = collections;
     this.table = table;
     this.publisher = publisher;
     this.jobs = jobs;
@@ -58,7 +71,12 @@ final class Retention {
     headSizes = Sizes.of(head);
   }
 
+  boolean isCollecting() { return collection != null && !collection.isDone(); }
+
   boolean isDue(long windowStartMs) {
+    if (collection != null) {
+      return collection.isDone();
+    }
     if (oldest == null) {
       return collecting || archiveVersion != publisher.archiveVersion();
     }
@@ -86,19 +104,40 @@ final class Retention {
         Math.max(from.tableBytes(), headSizes.tableBytes()));
   }
 
-  /** Does a bounded part of what is due. */
+  /** Publishes the expiry that is due, and has its objects collected on another thread. */
   void advance(long windowStartMs) throws StorageException {
+    finishCollection();
     Expiry expiry = !collecting && isDue(windowStartMs) ? plan(windowStartMs).orElse(null) : null;
     if (expiry != null) {
-      // Only the current generation can publish this, and concurrent branches look for it.
-      publisher.publish(expiry.draft());
-      unpublished = false;
+      // A gap is swept first, because publishing hides it.
+      sweepsGap = expiry.followsGap() && !sweepsGap;
+      if (!sweepsGap) {
+        // Only the current generation can publish this, and concurrent branches look for it.
+        publisher.publish(expiry.draft());
+        unpublished = false;
+      }
       collecting = true;
     }
-    if (collecting) {
-      collecting = !collect();
+    if (collecting && collection == null) {
+      Manifest head = publisher.current();
+      boolean everything = sweepsGap;
+      FutureTask<Boolean> task = new FutureTask<>(() -> collect(head, everything));
+      collections.execute(task);
+      collection = task;
+      finishCollection();
     }
     requestedFromMs = 0;
+  }
+
+  private void finishCollection() throws StorageException {
+    Future<Boolean> finished = collection;
+    if (finished != null && finished.isDone()) {
+      collection = null;
+      if (finished.state() == Future.State.FAILED) {
+        throw StorageException.from(finished.exceptionNow());
+      }
+      collecting = !finished.resultNow();
+    }
   }
 
   /** The start of the history that {@link #advanceWithoutWrites} waits for the manager to record; 0 if it does not wait. Thread-safe. */
@@ -115,7 +154,7 @@ final class Retention {
   boolean advanceWithoutWrites(long windowStartMs, long grantedFromMs) throws StorageException {
     if (collecting) {
       advance(windowStartMs);
-      return true;
+      return !isCollecting();
     }
     Expiry expiry = isDue(windowStartMs) ? plan(windowStartMs).orElse(null) : null;
     if (expiry == null) {
@@ -126,16 +165,18 @@ final class Retention {
         .takeWhile(archived -> archived.timeMs() <= grantedFromMs).toList();
     requestedFromMs = granted.equals(expiry.manifests()) ? 0 : expiry.manifests().getLast().timeMs();
     unpublished = true;
+    sweepsGap = false;
     for (ArchivedManifest archived : granted) {
       table.checkNotRetired();
       table.history.delete(archived);
     }
-    return !collect() || !granted.isEmpty();
+    return !collect(publisher.current(), true) || !granted.isEmpty();
   }
 
-  private boolean collect() throws StorageException {
-    table.checkNotRetired();
-    return new GarbageCollector(table.blocks).collect(table.storage.prefix(), publisher.current());
+  /** Any thread. */
+  private boolean collect(Manifest head, boolean everything) throws StorageException {
+    GarbageCollector collector = new GarbageCollector(table.blocks, table::checkNotRetired);
+    return everything ? collector.sweep(table.storage.prefix(), head) : collector.collect(table.storage.prefix(), head);
   }
 
   /** Empty if there is nothing to publish. Otherwise the work stays due. */
@@ -171,7 +212,9 @@ final class Retention {
     if (fromMs > head.getHistoryFromMs()) {
       draft.setHistoryFromMs(fromMs).setHistoryLimited(fromMs > windowStartMs);
     }
-    return Optional.of(new Expiry(expired, draft));
+    int published = (int) expired.stream().filter(archived -> archived.number() < head.getHistoryFrom()).count();
+    Manifest first = published == count ? kept : firstKept(head, archive, published);
+    return Optional.of(new Expiry(expired, draft, unpublished || first.getRetiredBytes() > head.getExpiredBytes()));
   }
 
   /** The oldest manifest that stays if the first {@code count} of this page of the archive expire. */

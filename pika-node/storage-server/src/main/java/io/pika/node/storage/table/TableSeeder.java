@@ -47,7 +47,7 @@ public final class TableSeeder {
     try {
       Manifest content = target.withIdentity(cut(covering, origin.cutMs())).setOriginTimeMs(origin.timeMs())
           .build();
-      ManifestContents.checkAll(target.blocks, content);
+      ManifestContents.checkRecent(target.blocks, content);
       adoptKeys(content);
       return seedWal(new Branches(target.blocks).share(origin.prefix(), content, target.storage.prefix()));
     } catch (StorageException e) {

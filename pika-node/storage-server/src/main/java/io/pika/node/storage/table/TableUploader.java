@@ -11,6 +11,7 @@ import io.pika.node.storage.format.ObjectName;
 import io.pika.node.storage.format.Spool;
 import io.pika.node.storage.history.GarbageCollector;
 import io.pika.node.storage.image.Images;
+import io.pika.node.storage.tree.Partitioning;
 import io.pika.node.wal.Wal;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -22,23 +23,34 @@ public final class TableUploader {
   /** Bounds one call, so that tables take turns. */
   private static final int MAX_DELTAS_PER_CALL = 4;
 
-  /** Separate, so that a long merge never delays a fold. */
-  public record Executors(Executor folds, Executor merges) {}
+  /** Separate, so that neither a merge nor a collection delays a fold or an upload. */
+  public record Executors(Executor folds, Executor merges, Executor collections) {
+    /** Collects on the uploader's thread. */
+    public Executors(Executor folds, Executor merges) {
+      this(folds, merges, Runnable::run);
+    }
+  }
 
   private final StoredTable table;
   private final ManifestPublisher publisher;
   private final ImageJobs jobs;
   private final Retention retention;
   private boolean stalled;
+  /** Whether the table would merge if it were resting. */
+  private boolean mergesAtRest;
   private long liveBytes;
   private long foldedBytes;
   private long unfoldedEnd;
 
   public TableUploader(StoredTable table, Executors executors) {
+    this(table, executors, new LayerWork(Partitioning.DEFAULT));
+  }
+
+  public TableUploader(StoredTable table, Executors executors, LayerWork work) {
     this.table = table;
     this.publisher = new ManifestPublisher(table);
-    this.jobs = new ImageJobs(table, publisher, executors);
-    this.retention = new Retention(table, publisher, jobs);
+    this.jobs = new ImageJobs(table, publisher, executors, work);
+    this.retention = new Retention(table, publisher, jobs, executors.collections());
   }
 
   /**
@@ -122,7 +134,8 @@ public final class TableUploader {
   /** Whether {@link #maintain} has work although nothing new was uploaded. Makes no request. */
   public boolean needsMaintenance(FoldPolicy policy, long windowStartMs) {
     return jobs.needsAttention() || retention.isDue(windowStartMs)
-        || (policy == FoldPolicy.SUSPENDED && jobs.isEmpty() && publisher.isOpen());
+        || (policy == FoldPolicy.RESTING && mergesAtRest)
+        || (policy == FoldPolicy.SUSPENDED && jobs.isEmpty() && !retention.isCollecting() && publisher.isOpen());
   }
 
   /** As of the last {@link #maintain}: the live data of the image and all deltas, before compression. */
@@ -150,7 +163,8 @@ public final class TableUploader {
     return jobs.areUrgent();
   }
 
-  public boolean isFolding() { return jobs.isRunning(); }
+  /** Whether a fold, a merge or a collection is running on another thread. */
+  public boolean isFolding() { return jobs.isRunning() || retention.isCollecting(); }
 
   /** Why the last fold or merge failed, until one succeeds. If it found damage, uploads and trims pause. */
   public Optional<StorageException> foldError() {
@@ -171,6 +185,7 @@ public final class TableUploader {
       jobs.startDue(policy);
     }
     stalled = isTailFull(head);
+    mergesAtRest = policy != FoldPolicy.RESTING && FoldPolicy.RESTING.hasTooMuchGarbage(head.getImage());
     foldedBytes = Images.dataBytes(head.getImage());
     liveBytes = foldedBytes + head.getWalEnd() - head.getImage().getWalEnd();
     unfoldedEnd = head.getDeltasCount() == 0 ? 0 : head.getWalEnd();
