@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -156,6 +157,29 @@ class S3IT {
     await("the pool is full", () -> cluster.nodes(NodeRole.COMPUTE).stream().allMatch(Member::isReady));
     cluster.pool().stopRefilling();
     cluster.nodes(NodeRole.COMPUTE).forEach(Member::terminate);
+  }
+
+  @Test
+  void aKilledStorageServerDoesNotFetchWhatItsDiskCacheHeld() throws IOException {
+    cluster.createTable("cached");
+    try (RespConnection client = cluster.connect("cached")) {
+      SampleData data = SampleData.write(client, "cached");
+      cluster.suspendAndTrim("cached");
+      String prefix = cluster.view("cached").get("objectPrefix").asString();
+      Future<?> fetch = s3.intercept("GET", prefix + "data/", () -> {});
+
+      storage.kill();
+      storage.start();
+      awaitWorkingStore();
+      data.assertIntact(client);
+      assertThat(fetch).isNotDone();
+
+      cluster.suspendAndTrim("cached");
+      restartStorageWithEmptyDisk(BUCKET);
+      awaitWorkingStore();
+      data.assertIntact(client);
+      assertThat(fetch).isDone();
+    }
   }
 
   private void useAndSuspend(String table) throws IOException {

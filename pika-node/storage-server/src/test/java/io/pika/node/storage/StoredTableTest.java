@@ -9,7 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.log.LogRecord;
 import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.cache.DiskCache;
 import io.pika.node.wal.Wal;
+import java.io.File;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -196,6 +199,31 @@ class StoredTableTest {
     store.before = FakeObjectStore::refuse;
     server.assertLoadsTheModel();
     assertThatThrownBy(server(2)::assertLoadsTheModel).hasMessageContaining("store is down");
+  }
+
+  @Test
+  void aRestartFetchesOnlyWhatTheDiskCacheHasLost() throws Exception {
+    populate(1000);
+    Path cache = directory.resolve("kept");
+    assertThat(dataRequestsOfALoad(cache)).isPositive();
+    assertThat(dataRequestsOfALoad(cache)).isZero();
+
+    // After a power loss, a file can have its size and its entries, but not its last bytes.
+    for (File file : requireNonNull(cache.toFile().listFiles())) {
+      byte[] bytes = Files.readAllBytes(file.toPath());
+      Arrays.fill(bytes, bytes.length - 100, bytes.length, (byte) 0);
+      Files.write(file.toPath(), bytes);
+    }
+    assertThat(dataRequestsOfALoad(cache)).isPositive();
+  }
+
+  /** By a new server with that cache directory. */
+  private int dataRequestsOfALoad(Path cache) throws StorageException {
+    AtomicInteger requests = new AtomicInteger();
+    store.before = (method, key) -> requests.addAndGet(method.equals("GET") && key.contains("/data/") ? 1 : 0);
+    new ManualServer(directory, model, 2,
+        _ -> new BlockStore(store, new DiskCache(cache, ManualServer.CACHE_BYTES))).assertLoadsTheModel();
+    return requests.get();
   }
 
   @Test

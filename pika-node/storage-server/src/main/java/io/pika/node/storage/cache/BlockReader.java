@@ -143,10 +143,12 @@ public final class BlockReader {
     }
   }
 
-  private void download(String object, Range range, Access access) throws StorageException {
+  private void download(String object, Range wanted, Access access) throws StorageException {
+    boolean fills = access.fillsCache() && blocks.cachesObjects();
+    Range range = fills ? cache.widen(wanted) : wanted;
     int length = (int) Math.min(MAX_GET_BYTES, range.to() - range.from());
     window = new Window(object, range.from(), blocks.download(object, range.from(), length));
-    if (access.fillsCache() && blocks.cachesObjects()) {
+    if (fills) {
       cache.write(object, range.from(), window.bytes(), access, usage);
     }
   }

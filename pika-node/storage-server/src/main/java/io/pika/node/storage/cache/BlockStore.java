@@ -40,7 +40,6 @@ import org.slf4j.LoggerFactory;
 /** The object store as tables use it: data is cached on write and on read, and verified wherever it comes from. Thread-safe. */
 public final class BlockStore {
   private static final Logger LOG = LoggerFactory.getLogger(BlockStore.class);
-  private static final int NO_TABLE = -1;
   private static final long DEFAULT_MEMORY_BYTES = 8 << 20;
   private static final int MAX_REMEMBERED_COPIES = 4096;
   /** An object has one copy for each cluster in a chain of standbys. */
@@ -88,7 +87,7 @@ public final class BlockStore {
         prefetch, new ConcurrentHashMap<>(),
         Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_REMEMBERED_COPIES).build(), storeFiles),
         new BlockFormats(KeySource.NONE, () -> FeatureLevel.MAX, new BlockCodecs(), cache::newSpool),
-        () -> false, new TableUsage(), NO_TABLE, ReadMode.BLOCKING);
+        () -> false, new TableUsage(), TableUsage.NO_TABLE, ReadMode.BLOCKING);
   }
 
   private BlockStore(Shared shared, BlockFormats formats, BooleanSupplier isReplica, TableUsage usage,
@@ -147,7 +146,7 @@ public final class BlockStore {
   /** A view with the same caches that encrypts with a table's key, and whose work is counted for that table. */
   public BlockStore forTable(int id) {
     return new BlockStore(shared, formats, isReplica,
-        shared.tables().computeIfAbsent(id, absent -> new TableUsage()), id, mode);
+        shared.tables().computeIfAbsent(id, cache::newUsage), id, mode);
   }
 
   /** Like {@link #forTable}, but keeps no state for the table. */
@@ -268,7 +267,7 @@ public final class BlockStore {
       // Whether this upload is folded at once depends on the space that is left.
       long _ = cache.measure();
     } else if (cachesObjects()) {
-      cache.write(object, 0, content, Access.SCAN, usage);
+      cache.writeWhole(object, content, Access.SCAN, usage);
     }
   }
 
@@ -403,12 +402,12 @@ public final class BlockStore {
     return readMessage(Block.MANIFEST, object, Manifest.parser());
   }
 
-  /** Keeps bytes in the disk cache only, unless they cannot be encrypted now. The name must not be an object's key. */
+  /** Keeps bytes in the disk cache only, until a restart, unless they cannot be encrypted now. The name must not be an object's key. */
   public void putLocal(String name, byte[] bytes) {
     cache.evict(name);
     try (Spool stored = newSpool()) {
       encode(Block.LOCAL, ByteBuffer.wrap(bytes), name, stored);
-      cache.write(name, 0, stored.content(), Access.POINT, new TableUsage());
+      cache.writeWhole(name, stored.content(), Access.POINT, new TableUsage());
     } catch (StorageException | UncheckedIOException e) {
       LOG.debug("{} was not saved", name, e);
     }

@@ -1,28 +1,33 @@
 package io.pika.node.storage.cache;
 
 import io.pika.core.disk.FreeSpace;
+import io.pika.node.storage.cache.CacheFile.Extent;
+import io.pika.node.storage.cache.CacheIndex.Lane;
+import io.pika.node.storage.cache.CacheIndex.Place;
+import io.pika.node.storage.cache.CacheIndex.Reservation;
 import io.pika.node.storage.file.OpenFiles;
 import io.pika.node.storage.file.ReadMode;
 import io.pika.node.storage.format.BufferPool;
+import io.pika.node.storage.format.ObjectName;
 import io.pika.node.storage.format.Spool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Queue;
-import java.util.SequencedSet;
-import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -31,20 +36,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Byte ranges of objects, one file each, in a segmented LRU: uploads and scans enter on probation, and lookups join the hot set.
- * Temporary files count against the same capacity and evict cached data. It gives up its files when the disk is short of space.
+ * Byte ranges of objects in {@linkplain CacheFile files} that outlast the process. A table's downloads are appended to shared files, and an
+ * upload has its own. Temporary files count against the same capacity and evict cached data. It gives up its files when the disk is short
+ * of space.
  *
- * <p>It is best effort: a file that is missing or cannot be written is a miss, and readers verify what they get. It starts empty, so it
- * never hides a changed object-store setting. Thread-safe; no file is touched under the monitor, which heartbeats need on a stalled disk too.
+ * <p>It is best effort: a file that is missing or cannot be written is a miss, and readers verify what they get. It discards the files of
+ * another store, so it never hides a changed object-store setting. Thread-safe.
  */
 public final class DiskCache {
-  private static final int MIN_EXTENT_BYTES = 256 << 10;
-  private static final int MAX_EXTENT_BYTES = 2 << 20;
-  /** A cache has room for at least this many of its largest extents, unless those are of the smallest size. */
-  private static final int MIN_EXTENTS = 512;
-  private static final int FILE_SYSTEM_BLOCK_BYTES = 4 << 10;
-  /** Bounds the number of files and their index on the heap. */
-  private static final long MAX_EXTENTS = Runtime.getRuntime().maxMemory() / 4096;
+  /** Earlier releases delete such files when they start, so a downgrade leaves none behind. */
+  private static final String SUFFIX = ".page";
+  private static final long MAX_INDEX_BYTES = Runtime.getRuntime().maxMemory() / 16;
+  private static final long MAX_RECOVERY_WAIT_MS = 2000;
   private static final Logger LOG = LoggerFactory.getLogger(DiskCache.class);
 
   /** Where the cache is, seen from the object store. */
@@ -54,19 +57,26 @@ public final class DiskCache {
     BESIDE_STORE
   }
 
-  private record Extent(long id, String object, long offset, int length, TableUsage owner) {
-    long end() {
-      return offset + length;
-    }
-
-    long charge() {
-      return (long) Math.ceilDiv(length, FILE_SYSTEM_BLOCK_BYTES) * FILE_SYSTEM_BLOCK_BYTES;
-    }
+  /**
+   * How the files of an earlier process are taken over.
+   *
+   * @param store identifies where the objects come from. Files that were written with another identity are deleted
+   * @param executor reads the files; an interrupt stops it
+   */
+  public record Recovery(String store, Executor executor) {
+    private static final Recovery AT_ONCE = new Recovery("", Runnable::run);
   }
 
   private final Path directory;
   private final OpenFiles files;
-  private final long capacityBytes;
+  private final CacheIndex index;
+  private final long store;
+  /** Starts the names of this process's files, which sort by age. */
+  private final String namePrefix = HexFormat.of().toHexDigits(System.currentTimeMillis()) + "-"
+      + HexFormat.of().toHexDigits(UUID.randomUUID().hashCode()) + "-";
+  private final AtomicLong fileCount = new AtomicLong();
+  /** Completes when the earlier files are indexed, or when misses have waited long enough for that. */
+  private final CompletableFuture<Boolean> recovered = new CompletableFuture<>();
   private final Placement placement;
   private final LongSupplier freeSpace;
   private final BufferPool buffers;
@@ -74,49 +84,80 @@ public final class DiskCache {
   private final BufferPool fallback;
   /** Of the disk, as of the last write or sweep. */
   private volatile long freeBytes = Long.MAX_VALUE;
-  /** The extents of an object by offset. They do not overlap. */
-  private final Map<String, NavigableMap<Long, Extent>> objects = new HashMap<>();
-  private final SequencedSet<Extent> probation = new LinkedHashSet<>();
-  private final SequencedSet<Extent> hot = new LinkedHashSet<>();
-  /** Files of evicted extents. The thread that evicts deletes them once it has left the monitor. */
-  private final Queue<Path> obsolete = new ConcurrentLinkedQueue<>();
+  /** Evicted files. The thread that evicts deletes them once it has left the index's monitor. */
+  private final Queue<String> obsolete = new ConcurrentLinkedQueue<>();
   private final Consumer<Path> deleter;
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
-  /** Of extents, including those being written, and of temporary files. */
-  private long usedBytes;
-  private long hotBytes;
-  private long lastId;
 
   /** Assumes that the disk has room. */
   public DiskCache(Path directory, long capacityBytes) {
     this(directory, capacityBytes, DiskCache::delete);
   }
 
-  /** Has the directory of these files, which stay the caller's. */
+  /** Recovers on the caller's thread. */
   public DiskCache(OpenFiles files, long capacityBytes, Placement placement, LongSupplier freeSpace) {
-    this(files, capacityBytes, placement, freeSpace, DiskCache::delete);
+    this(files, capacityBytes, placement, freeSpace, Recovery.AT_ONCE);
+  }
+
+  /** Has the directory of these files, which stay the caller's. */
+  public DiskCache(OpenFiles files, long capacityBytes, Placement placement, LongSupplier freeSpace,
+      Recovery recovery) {
+    this(files, capacityBytes, placement, freeSpace, recovery, DiskCache::delete);
   }
 
   DiskCache(Path directory, long capacityBytes, Consumer<Path> deleter) {
-    this(OpenFiles.keepingNone(directory), capacityBytes, Placement.APART, () -> Long.MAX_VALUE, deleter);
+    this(OpenFiles.keepingNone(directory), capacityBytes, Placement.APART, () -> Long.MAX_VALUE,
+        Recovery.AT_ONCE, deleter);
   }
 
   private DiskCache(OpenFiles files, long capacityBytes, Placement placement, LongSupplier freeSpace,
-      Consumer<Path> deleter) {
+      Recovery recovery, Consumer<Path> deleter) {
     this.placement = placement;
     this.freeSpace = freeSpace;
     this.deleter = deleter;
     this.files = files;
     this.directory = files.directory();
-    this.capacityBytes = capacityBytes;
+    this.index = new CacheIndex(capacityBytes, MAX_INDEX_BYTES, obsolete::add);
+    this.store = CacheFile.hash(recovery.store());
     this.buffers = new BufferPool(Math.min(capacityBytes, Runtime.getRuntime().maxMemory()) / 8);
     this.fallback = new BufferPool(Math.min(capacityBytes, Runtime.getRuntime().maxMemory()) / 8);
-    try (DirectoryStream<Path> old = Files.newDirectoryStream(Files.createDirectories(directory),
-        "*.{page,spool}")) {
-      old.forEach(DiskCache::delete);
+    var _ = recovered.completeOnTimeout(false, MAX_RECOVERY_WAIT_MS, TimeUnit.MILLISECONDS);
+    recovery.executor().execute(this::recover);
+  }
+
+  /** The newest files come first: they stay if the cache has become smaller, and replace the extents that were found damaged. */
+  private void recover() {
+    for (String name : earlierFiles()) {
+      if (Thread.currentThread().isInterrupted()) {
+        break;
+      }
+      usableContents(name).ifPresentOrElse(index::recover, () -> obsolete.add(name));
+      deleteObsolete();
+    }
+    recovered.complete(true);
+  }
+
+  private List<String> earlierFiles() {
+    List<String> names = new ArrayList<>();
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(Files.createDirectories(directory),
+        "*{" + SUFFIX + ",.spool}")) {
+      found.forEach(path -> names.add(String.valueOf(path.getFileName())));
     } catch (IOException | DirectoryIteratorException e) {
-      LOG.warn("Cannot clear the storage cache {}: {}", directory, e.toString());
+      LOG.warn("Cannot list the storage cache {}: {}", directory, e.toString());
+    }
+    return names.stream().filter(name -> !name.startsWith(namePrefix)).sorted(Comparator.reverseOrder())
+        .toList();
+  }
+
+  /** Bytes of no table are not kept: local ones can change, and no reference has their checksum. */
+  private Optional<CacheFile.Contents> usableContents(String name) {
+    try {
+      return CacheFile.read(directory, name).filter(found -> name.endsWith(SUFFIX)
+          && found.file().store() == store && found.file().table() != TableUsage.NO_TABLE);
+    } catch (IOException e) {
+      LOG.debug("Cannot read cache file {}", directory.resolve(name), e);
+      return Optional.empty();
     }
   }
 
@@ -159,30 +200,31 @@ public final class DiskCache {
     files.sweep();
     long missingBytes = FreeSpace.FOR_CACHES - measure();
     if (missingBytes > 0) {
-      evictOldest(missingBytes);
+      index.evictOldest(missingBytes);
       deleteObsolete();
-    }
-  }
-
-  private synchronized void evictOldest(long bytes) {
-    long targetBytes = usedBytes - bytes;
-    while (usedBytes > targetBytes && !(probation.isEmpty() && hot.isEmpty())) {
-      remove(probation.isEmpty() ? hot.getFirst() : probation.getFirst());
     }
   }
 
   /** The cached bytes from an offset on, which may be fewer than asked for. Null on a miss. */
   byte @Nullable [] read(String object, long offset, int maxLength, Access access, ReadMode mode) {
-    Extent extent = touch(object, offset, access);
-    if (extent != null) {
-      byte[] bytes = files.read(name(extent), offset - extent.offset(),
+    long key = CacheFile.hash(object);
+    boolean waits = mode == ReadMode.BLOCKING && !recovered.isDone();
+    Place place = index.touch(key, offset, access);
+    if (place == null && waits) {
+      boolean _ = recovered.join();
+      place = index.touch(key, offset, access);
+    }
+    if (place != null) {
+      Extent extent = place.extent();
+      String name = place.segment().file.name();
+      byte[] bytes = files.read(name, extent.position() + offset - extent.offset(),
           (int) Math.min(maxLength, extent.end() - offset), mode);
       if (bytes != null) {
         hits.increment();
         return bytes;
       }
-      LOG.debug("Cannot read cache file {}", path(extent));
-      remove(extent);
+      LOG.debug("Cannot read cache file {}", directory.resolve(name));
+      index.remove(place.segment());
       deleteObsolete();
     }
     if (mode == ReadMode.BLOCKING) {
@@ -191,176 +233,87 @@ public final class DiskCache {
     return null;
   }
 
-  private synchronized @Nullable Extent touch(String object, long offset, Access access) {
-    Extent extent = overlapping(object, offset, offset + 1);
-    if (extent != null && access.fillsCache()) {
-      if (hot.contains(extent)) {
-        hot.addLast(extent);
-      } else if (access == Access.POINT) {
-        promote(extent);
-      } else {
-        probation.addLast(extent);
-      }
-    }
-    return extent;
-  }
-
   boolean contains(String object, long offset) {
-    return overlapping(object, offset, offset + 1) != null;
+    return index.overlapping(CacheFile.hash(object), offset, offset + 1) != null;
   }
 
-  /** The first extent with a byte in [from, to). */
-  private synchronized @Nullable Extent overlapping(String object, long from, long to) {
-    NavigableMap<Long, Extent> extents = objects.getOrDefault(object, Collections.emptyNavigableMap());
-    Map.Entry<Long, Extent> found = extents.floorEntry(from);
-    if (found == null || found.getValue().end() <= from) {
-      found = extents.higherEntry(from);
-    }
-    return found != null && found.getKey() < to ? found.getValue() : null;
+  /** What to download for a range. A cache that is large for the heap takes whole pages, or its index would fill before its files. */
+  BlockReader.Range widen(BlockReader.Range range) {
+    long page = index.pageBytes();
+    BlockReader.Range pages = new BlockReader.Range(range.from() / page * page,
+        Math.ceilDiv(range.to(), page) * page);
+    return pages.to() - pages.from() <= BlockReader.MAX_GET_BYTES ? pages : range;
   }
 
-  /** The hot set leaves a quarter of the cache to new data and temporary files. */
-  private void promote(Extent extent) {
-    probation.remove(extent);
-    hot.addLast(extent);
-    hotBytes += extent.charge();
-    while (hotBytes > capacityBytes / 4 * 3 || hot.size() > MAX_EXTENTS / 4 * 3) {
-      Extent oldest = hot.removeFirst();
-      hotBytes -= oldest.charge();
-      probation.addLast(oldest);
-    }
-  }
-
-  /** Caches the parts of a range that are not cached yet. */
+  /** Caches the parts of a downloaded range that are not cached yet. */
   void write(String object, long offset, ByteBuffer content, Access access, TableUsage owner) {
-    if (measure() < FreeSpace.FOR_CACHES) {
+    write(object, offset, content, access, owner.table,
+        new Lane(owner.table, ObjectName.prefixOf(object), access.isHot()));
+  }
+
+  /** Caches a new object in files of its own, which are deleted with it. */
+  void writeWhole(String object, ByteBuffer content, Access access, TableUsage owner) {
+    write(object, 0, content, access, owner.table, null);
+  }
+
+  private void write(String object, long offset, ByteBuffer content, Access access, int table,
+      @Nullable Lane lane) {
+    long limit = offset + content.limit();
+    if (limit > Integer.MAX_VALUE || measure() < FreeSpace.FOR_CACHES) {
       return;
     }
-    for (long at = offset; at < offset + content.limit();) {
-      long end = Math.min(offset + content.limit(),
-          at + Math.clamp(capacityBytes / MIN_EXTENTS, MIN_EXTENT_BYTES, MAX_EXTENT_BYTES));
-      Extent cached = overlapping(object, at, end);
-      int length = (int) ((cached == null ? end : cached.offset()) - at);
-      if (length > 0) {
-        write(new Extent(nextId(), object, at, length, owner), content.slice((int) (at - offset), length),
-            access);
+    long key = CacheFile.hash(object);
+    for (long at = offset; at < limit;) {
+      long end = Math.min(limit, at + index.maxFileBytes());
+      Place cached = index.overlapping(key, at, end);
+      int length = (int) ((cached == null ? end : cached.extent().offset()) - at);
+      Reservation room = length > 0
+          ? index.reserve(new Extent(key, (int) at, length, 0), access, lane, slots -> newFile(table, slots))
+          : null;
+      deleteObsolete();
+      if (room != null) {
+        fill(room, content.slice((int) (at - offset), length));
       }
-      at = cached == null ? end : cached.end();
+      at = cached == null ? end : cached.extent().end();
     }
   }
 
-  private void write(Extent extent, ByteBuffer content, Access access) {
-    boolean reserved = reserve(extent, access);
-    deleteObsolete();
-    if (!reserved) {
-      return;
-    }
+  private CacheFile newFile(int table, int slots) {
+    return new CacheFile(namePrefix + HexFormat.of().toHexDigits(fileCount.incrementAndGet(), 10) + SUFFIX,
+        store, table, slots);
+  }
+
+  private void fill(Reservation room, ByteBuffer content) {
+    CacheFile file = room.segment().file;
     try {
       if (!Files.isDirectory(directory)) {
         Files.createDirectories(directory);
       }
-      try (FileChannel file = FileChannel.open(path(extent), StandardOpenOption.CREATE_NEW,
-          StandardOpenOption.WRITE)) {
-        while (content.hasRemaining()) {
-          file.write(content);
-        }
-      }
-      add(extent, access);
+      file.write(directory, room.slot(), room.extent(), content);
+      index.commit(room);
     } catch (IOException e) {
-      LOG.debug("Cannot write cache file {}", path(extent), e);
-      release(extent);
+      LOG.debug("Cannot write cache file {}", directory.resolve(file.name()), e);
+      index.abort(room);
     }
     deleteObsolete();
-  }
-
-  private synchronized long nextId() {
-    return ++lastId;
-  }
-
-  private synchronized boolean reserve(Extent extent, Access access) {
-    usedBytes += extent.charge();
-    shrink(probation);
-    if (access.isHot()) {
-      shrink(hot);
-    }
-    if (usedBytes > capacityBytes) {
-      usedBytes -= extent.charge();
-      return false;
-    }
-    return true;
   }
 
   private void charge(long bytes) {
-    synchronized (this) {
-      usedBytes += bytes;
-      shrink(probation);
-      shrink(hot);
-    }
+    index.chargeTemporary(bytes);
     deleteObsolete();
   }
 
-  private void shrink(SequencedSet<Extent> segment) {
-    while (!segment.isEmpty() && (usedBytes > capacityBytes || probation.size() + hot.size() > MAX_EXTENTS)) {
-      remove(segment.getFirst());
-    }
-  }
-
-  private synchronized void add(Extent extent, Access access) {
-    if (overlapping(extent.object(), extent.offset(), extent.end()) != null) {
-      release(extent);
-      return;
-    }
-    objects.computeIfAbsent(extent.object(), absent -> new TreeMap<>()).put(extent.offset(), extent);
-    extent.owner().hotBytes.add(extent.length());
-    if (access.isHot()) {
-      promote(extent);
-    } else {
-      probation.addLast(extent);
-    }
-  }
-
+  /** A file that it shares with other objects is deleted once most of its bytes are evicted. */
   void evict(String object) {
-    synchronized (this) {
-      List.copyOf(objects.getOrDefault(object, Collections.emptyNavigableMap()).values())
-          .forEach(this::remove);
-    }
+    index.evict(CacheFile.hash(object));
     deleteObsolete();
-  }
-
-  private synchronized void remove(Extent extent) {
-    NavigableMap<Long, Extent> extents = objects.get(extent.object());
-    if (extents == null || !extents.remove(extent.offset(), extent)) {
-      return;
-    }
-    if (extents.isEmpty()) {
-      objects.remove(extent.object());
-    }
-    if (hot.remove(extent)) {
-      hotBytes -= extent.charge();
-    }
-    probation.remove(extent);
-    extent.owner().hotBytes.add(-extent.length());
-    release(extent);
-  }
-
-  private synchronized void release(Extent extent) {
-    obsolete.add(path(extent));
-    usedBytes -= extent.charge();
   }
 
   private void deleteObsolete() {
-    for (Path file = obsolete.poll(); file != null; file = obsolete.poll()) {
-      deleter.accept(file);
-      files.forget(String.valueOf(file.getFileName()));
+    for (String name = obsolete.poll(); name != null; name = obsolete.poll()) {
+      deleter.accept(directory.resolve(name));
+      files.forget(name);
     }
-  }
-
-  private Path path(Extent extent) {
-    return directory.resolve(name(extent));
-  }
-
-  private static String name(Extent extent) {
-    return extent.id() + ".page";
   }
 
   private static void delete(Path path) {
@@ -371,9 +324,14 @@ public final class DiskCache {
     }
   }
 
+  /** Counts a table's use, starting with the bytes that are cached for it already. */
+  TableUsage newUsage(int table) {
+    return new TableUsage(table, () -> index.bytesOf(table));
+  }
+
   /** Cached data and temporary files. */
-  public synchronized long usedBytes() {
-    return usedBytes;
+  public long usedBytes() {
+    return index.usedBytes();
   }
 
   public long hits() {

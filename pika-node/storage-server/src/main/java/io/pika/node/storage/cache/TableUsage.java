@@ -2,10 +2,13 @@ package io.pika.node.storage.cache;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 
 /** One table's use of this server's caches and of the object store. All but {@link #hotBytes} are cumulative. Thread-safe. */
 public final class TableUsage {
-  final LongAdder hotBytes = new LongAdder();
+  static final int NO_TABLE = -1;
+
+  final int table;
   final LongAdder hits = new LongAdder();
   final LongAdder misses = new LongAdder();
   final LongAdder gets = new LongAdder();
@@ -16,6 +19,17 @@ public final class TableUsage {
   final LongAdder downloadedBytes = new LongAdder();
   private final AtomicLong meteredWrites = new AtomicLong();
   private final AtomicLong meteredReads = new AtomicLong();
+  private final LongSupplier hotBytes;
+
+  /** For work that belongs to no table. */
+  TableUsage() {
+    this(NO_TABLE, () -> 0);
+  }
+
+  TableUsage(int table, LongSupplier hotBytes) {
+    this.table = table;
+    this.hotBytes = hotBytes;
+  }
 
   /** PUT and LIST requests since the previous call. */
   public long takeWrites() {
@@ -31,7 +45,7 @@ public final class TableUsage {
 
   /** Bytes in the disk cache, including deltas and superseded packs. */
   public long hotBytes() {
-    return hotBytes.sum();
+    return hotBytes.getAsLong();
   }
 
   /** Chunks that reads found in memory or on disk. Merges and copies are not counted. */

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the immutable files of a directory, and keeps them open while they are in use. An idle file is closed soon, because it would keep
+ * Reads the files of a directory, whose bytes never change once written, and keeps them open while they are in use. An idle file is closed soon, because it would keep
  * its space after a delete by another process, and its volume from being unmounted. Readers verify what they get. Thread-safe.
  */
 public final class OpenFiles implements AutoCloseable {

@@ -92,6 +92,7 @@ public final class StorageServer implements Role {
   private final OpenFiles cacheFiles;
   private final @Nullable OpenFiles storeFiles;
   private final DiskCache cache;
+  private final ExecutorService recovering = Pools.create("storage-cache", 1, 1);
   private final StoreProbe probe;
   private final ExecutorService probing = Pools.create("storage-probe", 1, 1);
   private final TableScheduler tables;
@@ -114,8 +115,10 @@ public final class StorageServer implements Role {
         options.objects() instanceof GuardedObjectStore shared ? shared.health() : new StoreHealth());
     cacheFiles = OpenFiles.in(options.directory());
     storeFiles = options.storeDirectory() == null ? null : OpenFiles.in(options.storeDirectory());
+    // A store that is read in place has no use for earlier copies.
+    String source = storeFiles == null ? options.clusterId() + " " + objects.location() : "";
     cache = new DiskCache(cacheFiles, options.cacheBytes(), options.placement(),
-        () -> FreeSpace.of(options.directory()));
+        () -> FreeSpace.of(options.directory()), new DiskCache.Recovery(source, recovering));
     var context = new StoredTable.Context(options.clusterId(),
         new BlockStore(objects, cache, Math.min(options.cacheBytes(), Runtime.getRuntime().maxMemory() / 6),
             prefetch, storeFiles).withKeys(options.keys())
@@ -258,6 +261,7 @@ public final class StorageServer implements Role {
   @Override
   public void close() {
     Pools.stop(probing);
+    Pools.stop(recovering);
     reads.close();
     Pools.stop(prefetch);
     tables.close();

@@ -22,7 +22,7 @@ final class DiskCacheSpaceTest {
   }
 
   private static void write(DiskCache cache, String object) {
-    cache.write(object, 0, ByteBuffer.allocate(BYTES), Access.POINT, new TableUsage());
+    cache.writeWhole(object, ByteBuffer.allocate(BYTES), Access.POINT, new TableUsage());
   }
 
   @Test

@@ -13,6 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class DiskCacheStallTest {
   private static final int BYTES = 4096;
+  /** Leaves room for the header of its file. */
+  private static final int CONTENT_BYTES = 4000;
 
   /** The heartbeat reads the size, and the manager would take its absence for a dead node. */
   @ParameterizedTest
@@ -32,7 +34,7 @@ final class DiskCacheStallTest {
       assertThat(deleting.get(1, TimeUnit.MINUTES)).exists();
       assertThat(CompletableFuture.supplyAsync(cache::usedBytes).get(1, TimeUnit.MINUTES))
           .isEqualTo(cause.equals("cache full") ? 2 * BYTES : BYTES);
-      assertThat(cache.read("kept", 0, BYTES, Access.POINT, ReadMode.BLOCKING)).hasSize(BYTES);
+      assertThat(cache.read("kept", 0, BYTES, Access.POINT, ReadMode.BLOCKING)).hasSize(CONTENT_BYTES);
     } finally {
       resumed.complete(true);
       evicting.join();
@@ -40,6 +42,6 @@ final class DiskCacheStallTest {
   }
 
   private static void write(DiskCache cache, String object) {
-    cache.write(object, 0, ByteBuffer.allocate(BYTES), Access.POINT, new TableUsage());
+    cache.writeWhole(object, ByteBuffer.allocate(CONTENT_BYTES), Access.POINT, new TableUsage());
   }
 }
