@@ -75,7 +75,7 @@ public record ObjectStoreCheck(ClusterDir dir, StoreSetup setup, String region, 
   boolean hasObjectsUnderAny(List<String> prefixes) throws LocalTrouble {
     return send(UNCHANGED, store -> {
       for (String prefix : prefixes) {
-        if (!store.list(prefix.endsWith("/") ? prefix : prefix + "/").isEmpty()) {
+        if (!store.list(prefix.endsWith("/") ? prefix : prefix + "/", "", 1).isEmpty()) {
           return true;
         }
       }

@@ -19,8 +19,11 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -231,19 +234,45 @@ final class DirectoryObjectStore implements ObjectStore {
   }
 
   @Override
+  public List<String> listDirectories(String prefix) throws ObjectStoreException {
+    ObjectKeys.checkPrefix(prefix);
+    return inRoot("LIST " + prefix, directory -> DirectoryPage.directories(directory, prefix))
+        .orElse(List.of());
+  }
+
+  @Override
   public void delete(String key) throws ObjectStoreException {
-    ObjectKeys.checkKey(key);
-    inRoot("DELETE " + key, directory -> {
+    deleteAll(List.of(key));
+  }
+
+  /** Also removes the directories that it leaves empty. */
+  @Override
+  public void deleteAll(List<String> keys) throws ObjectStoreException {
+    keys.forEach(ObjectKeys::checkKey);
+    if (keys.isEmpty()) {
+      return;
+    }
+    inRoot("DELETE " + keys.getFirst(), directory -> {
+      for (Collection<String> paths = keys; !paths.isEmpty();) {
+        paths = deleteEach(directory, paths);
+      }
+      return keys;
+    });
+  }
+
+  /** Returns the parent directories of the paths that are gone. */
+  private Set<String> deleteEach(OpenDirectory directory, Collection<String> paths) throws IOException {
+    Set<String> parents = new TreeSet<>();
+    for (String path : paths) {
       try {
-        String path = key;
-        while (names.delete(directory, path) && path.contains("/")) {
-          path = path.substring(0, path.lastIndexOf('/'));
+        if (names.delete(directory, path) && path.contains("/")) {
+          parents.add(path.substring(0, path.lastIndexOf('/')));
         }
       } catch (DirectoryNotEmptyException e) {
-        // The object and its empty parent directories are gone.
+        // It has other objects.
       }
-      return key;
-    });
+    }
+    return parents;
   }
 
   /** Empty if the root does not exist and there is no anchor. */
@@ -281,6 +310,6 @@ final class DirectoryObjectStore implements ObjectStore {
 
   @Override
   public void close() {
-    // No file stays open between calls.
+    names.close();
   }
 }

@@ -29,6 +29,26 @@ final class DirectoryPage {
     return List.copyOf(page.keys);
   }
 
+  /** Reads each subdirectory only as far as its first file. */
+  static List<String> directories(OpenDirectory root, String prefix) throws IOException {
+    List<String> directories = new ArrayList<>();
+    root.anyName(prefix, name -> {
+      BasicFileAttributes file = find(root, prefix + name);
+      if (file != null && file.isDirectory() && hasFile(root, prefix + name + "/")) {
+        directories.add(prefix + name + "/");
+      }
+      return false;
+    });
+    return directories.stream().sorted().toList();
+  }
+
+  private static boolean hasFile(OpenDirectory root, String directory) throws IOException {
+    return root.anyName(directory, name -> {
+      BasicFileAttributes file = find(root, directory + name);
+      return file != null && (!file.isDirectory() || hasFile(root, directory + name + "/"));
+    });
+  }
+
   private void visit(String directory, String afterKey) throws IOException {
     boolean inside = afterKey.startsWith(directory);
     if (!inside && afterKey.compareTo(directory) > 0) {
@@ -38,7 +58,7 @@ final class DirectoryPage {
     // The keys in subdirectory "a" follow the file "a-1", so a subdirectory waits here until its turn.
     NavigableSet<String> waiting = subdirectoriesAt(directory, after);
     for (boolean more = true; more && !isFull();) {
-      SortedNames.Batch batch = names.next(root, directory, after);
+      NameWindow.Batch batch = names.next(root, directory, after);
       for (String name : batch.names()) {
         while (!isFull() && !waiting.isEmpty() && waiting.first().compareTo(name) < 0) {
           visit(directory + waiting.removeFirst(), afterKey);
@@ -46,7 +66,7 @@ final class DirectoryPage {
         if (isFull()) {
           return;
         }
-        BasicFileAttributes file = find(directory + name);
+        BasicFileAttributes file = find(root, directory + name);
         if (file != null && file.isDirectory()) {
           waiting.add(name + "/");
         } else if (file != null) {
@@ -68,7 +88,7 @@ final class DirectoryPage {
     for (int end = 1; end <= segment.length(); end++) {
       String name = segment.substring(0, end);
       if ((end == segment.length() || segment.charAt(end) < '/') && ObjectKeys.isValid(name)) {
-        BasicFileAttributes file = find(directory + name);
+        BasicFileAttributes file = find(root, directory + name);
         if (file != null && file.isDirectory()) {
           found.add(name + "/");
         }
@@ -77,7 +97,7 @@ final class DirectoryPage {
     return found;
   }
 
-  private @Nullable BasicFileAttributes find(String path) throws IOException {
+  private static @Nullable BasicFileAttributes find(OpenDirectory root, String path) throws IOException {
     return path.equals(DirectoryObjectStore.INCOMING) ? null : root.find(path, LinkOption.NOFOLLOW_LINKS);
   }
 

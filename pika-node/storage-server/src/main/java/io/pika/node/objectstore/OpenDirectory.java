@@ -24,9 +24,15 @@ import org.jspecify.annotations.Nullable;
  * is mounted or unmounted between them. Paths are relative, and the empty one is the directory itself.
  */
 final class OpenDirectory implements Closeable {
+  interface NameTest {
+    boolean test(String name) throws IOException;
+  }
+
+  private final Path path;
   private final SecureDirectoryStream<Path> handle;
 
-  private OpenDirectory(SecureDirectoryStream<Path> handle) {
+  private OpenDirectory(Path path, SecureDirectoryStream<Path> handle) {
+    this.path = path;
     this.handle = handle;
   }
 
@@ -40,10 +46,15 @@ final class OpenDirectory implements Closeable {
       return null;
     }
     if (stream instanceof SecureDirectoryStream<Path> handle) {
-      return new OpenDirectory(handle);
+      return new OpenDirectory(directory, handle);
     }
     stream.close();
     throw new IOException("this platform does not support openat");
+  }
+
+  /** Where it was opened. Another volume may be there by now. */
+  Path path() {
+    return path;
   }
 
   /** Null if there is no such file. */
@@ -63,13 +74,26 @@ final class OpenDirectory implements Closeable {
 
   /** In no particular order. A missing directory has no entries. */
   void forEachName(String directory, Consumer<String> action) throws IOException {
+    anyName(directory, name -> {
+      action.accept(name);
+      return false;
+    });
+  }
+
+  /** Stops reading at the first name that passes the test. */
+  boolean anyName(String directory, NameTest test) throws IOException {
     try (DirectoryStream<Path> entries = handle.newDirectoryStream(relative(directory))) {
-      entries.forEach(entry -> action.accept(requireNonNull(entry.getFileName()).toString()));
+      for (Path entry : entries) {
+        if (test.test(requireNonNull(entry.getFileName()).toString())) {
+          return true;
+        }
+      }
     } catch (NoSuchFileException e) {
       // A concurrent delete removed it while it was empty.
     } catch (DirectoryIteratorException e) {
       throw requireNonNull(e.getCause());
     }
+    return false;
   }
 
   /** Deletes a file or an empty directory, if it exists. Returns false for a symbolic link, which is left alone. */

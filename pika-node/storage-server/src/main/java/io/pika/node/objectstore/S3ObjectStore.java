@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
+import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** A bucket of S3 or a compatible server. The SDK's client is built at the first request. */
@@ -161,28 +163,30 @@ final class S3ObjectStore implements ObjectStore {
     }
   }
 
-  /** A server that refuses a batch gets single requests, which also give the exact error for a key. */
+  /** The keys that a batch fails to delete get single requests, which also give the exact error for a key. */
   @Override
   public void deleteAll(List<String> keys) throws ObjectStoreException {
     for (List<String> batch : keys.stream().gather(Gatherers.windowFixed(MAX_DELETE_KEYS)).toList()) {
-      if (batch.size() == 1 || !deletesInBatches || !deleteBatch(batch)) {
-        ObjectStore.super.deleteAll(batch);
-      }
+      ObjectStore.super.deleteAll(batch.size() == 1 || !deletesInBatches ? batch : deleteBatch(batch));
     }
   }
 
-  private boolean deleteBatch(List<String> keys) throws ObjectStoreException {
+  /** Returns the keys that may remain: all of them, if an error names none of them. */
+  private List<String> deleteBatch(List<String> keys) throws ObjectStoreException {
     List<ObjectIdentifier> objects = keys.stream()
         .map(key -> ObjectIdentifier.builder().key(absolute(key)).build()).toList();
     try {
-      return client()
+      List<S3Error> failures = client()
           .deleteObjects(
               request -> request.bucket(location.bucket()).delete(all -> all.objects(objects).quiet(true)))
-          .errors().isEmpty();
+          .errors();
+      Set<String> failed = failures.stream().map(S3Error::key).collect(Collectors.toSet());
+      List<String> named = keys.stream().filter(key -> failed.contains(absolute(key))).toList();
+      return named.size() == failures.size() ? named : keys;
     } catch (SdkException | UncheckedIOException e) {
       if (e instanceof S3Exception reply && Set.of(400, 405, 501).contains(reply.statusCode())) {
         deletesInBatches = reply.statusCode() == 400;
-        return false;
+        return keys;
       }
       throw errors.of("DELETE", keys.getFirst(), e);
     }

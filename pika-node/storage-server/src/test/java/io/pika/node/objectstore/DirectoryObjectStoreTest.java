@@ -7,6 +7,7 @@ import io.pika.node.storage.ObjectStoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,17 @@ class DirectoryObjectStoreTest extends ObjectStoreContract {
     assertThatThrownBy(() -> openEmpty().putIfAbsent("a", text("x")))
         .hasMessageContaining("is not a directory");
     assertThatThrownBy(() -> openEmpty().list("a/")).isInstanceOf(ObjectStoreException.class);
+  }
+
+  @Test
+  void batchOfDeletesLeavesNoEmptyDirectory() throws Exception {
+    ObjectStore store = openEmpty();
+    List<String> keys = List.of("t/a/1", "t/a/b/c/1", "t/1");
+    for (String key : keys) {
+      store.putIfAbsent(key, text("x"));
+    }
+    store.deleteAll(keys);
+    assertThat(directory.resolve("objects/t")).doesNotExist();
   }
 
   @Test

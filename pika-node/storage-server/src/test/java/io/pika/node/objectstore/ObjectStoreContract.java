@@ -105,6 +105,16 @@ abstract class ObjectStoreContract {
   }
 
   @Test
+  void deletesABatchAcrossDirectories() throws Exception {
+    for (String key : List.of("t/a/1", "t/a/b/1", "t/c/1", "t/c/2", "u/1")) {
+      store.putIfAbsent(key, text("x"));
+    }
+    store.deleteAll(List.of("t/a/1", "t/missing/1", "t/a/b/1", "t/c/1", "u/1"));
+    assertThat(store.list("")).containsExactly("t/c/2");
+    assertThat(store.listDirectories("t/")).containsExactly("t/c/");
+  }
+
+  @Test
   void exactlyOneConcurrentPutWins() throws Exception {
     try (ExecutorService threads = Executors.newFixedThreadPool(6)) {
       for (String key : List.of("race/1", "race/2", "race/3")) {

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
@@ -104,6 +105,28 @@ class S3RequestsTest {
     assertThat(requests).extracting(HttpExchange::getRequestMethod).containsExactly("POST", "POST", "DELETE",
         "DELETE", "DELETE", "DELETE");
     assertThat(requests.getFirst().getRequestHeaders().getFirst("Content-MD5")).isNotEmpty();
+  }
+
+  @Test
+  void aBatchHasAtMostAThousandKeys() throws Exception {
+    try (ObjectStore store = open(exchange -> reply(exchange, 200, "<DeleteResult/>"))) {
+      store.deleteAll(IntStream.range(0, 1000).mapToObj(i -> "key" + i).toList());
+      assertThat(requests).hasSize(1);
+      store.deleteAll(IntStream.range(0, 1001).mapToObj(i -> "key" + i).toList());
+    }
+    assertThat(requests).extracting(HttpExchange::getRequestMethod).containsExactly("POST", "POST", "DELETE");
+  }
+
+  @Test
+  void onlyTheKeysThatABatchFailedToDeleteAreRepeatedAndNamed() throws Exception {
+    String denied = "<Error><Key>b</Key><Code>AccessDenied</Code></Error>";
+    try (ObjectStore store = open(exchange -> {
+      boolean batch = exchange.getRequestMethod().equals("POST");
+      reply(exchange, batch ? 200 : 403, batch ? "<DeleteResult>" + denied + "</DeleteResult>" : denied);
+    })) {
+      assertThatThrownBy(() -> store.deleteAll(List.of("a", "b", "c"))).hasMessageContaining("DELETE b");
+    }
+    assertThat(requests).hasSize(2);
   }
 
   @Test
