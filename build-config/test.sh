@@ -118,7 +118,7 @@ delete_from_targets() {
 
 soak_usage() {
   cat <<'EOF'
-Usage: ./pika soak [SEEDS | scenarios | serverless | neighbours | operations | tiering | kubernetes | upgrade | full SUITE]
+Usage: ./pika soak [SEEDS | scenarios | serverless | neighbours | operations | large | kubernetes | upgrade | full SUITE]
 
   ./pika soak              the scenarios and, if they pass, the simulations with 2000 seeds; several hours on two cores
   ./pika soak SEEDS        the simulations, each with that many seeds
@@ -127,7 +127,8 @@ Usage: ./pika soak [SEEDS | scenarios | serverless | neighbours | operations | t
   ./pika soak neighbours   heavy tenants beside a quiet one, on a standalone server and on a cluster; about 25 minutes;
                            takes -Dpika.cells=REGEX and -Dpika.cell-ms=N
   ./pika soak operations   30 minutes of stalled, full and unmounted disks and pauses; needs root; takes -Dpika.minutes=N
-  ./pika soak tiering      5 GB on MinIO through 500 MB of caches; needs 20 GB of disk; takes -Dpika.megabytes=N
+  ./pika soak large        one database of 30 GB on a standalone server, through kills; needs Linux and 70 GB of disk;
+                           takes -Dpika.megabytes=N; follow it in tests/target/large-database.txt
   ./pika soak kubernetes   builds the image, and runs the chart on real pods in private namespaces; needs root, cgroup v1 and mmdebstrap;
                            -Dpika.jars=target/dist builds the image from those jars instead of the sources
   ./pika soak upgrade      rolling upgrades from the earlier releases under load, and a comparison of the public classes;
@@ -152,7 +153,7 @@ soak() {
     serverless) shift; run_tests "${black_box[@]}" -Dit.test=ServerlessHistoryIT,SeparateRolesIT,ServerlessUpIT "$@"; return ;;
     neighbours) shift; soak full NeighbourLoadIT "$@"; return ;;
     operations) shift; soak full OperatingFaultsIT "$@"; return ;;
-    tiering) shift; soak full LargeTableIT "$@"; return ;;
+    large) shift; soak full LargeDatabaseIT "$@"; return ;;
     kubernetes) shift; install_for_pods; bash "$root/tests/pods/prepare.sh"; soak full PodsIT -Dpika.pods=true "$@"; return ;;
     full)
       [[ ${2-} == *IT* ]] || die "soak full takes the names of integration suites, such as CrashIT"
@@ -168,7 +169,7 @@ soak() {
       esac
       run_tests "${black_box[@]}" "-Dit.test=$upgrades" "$@"; return ;;
   esac
-  [[ $1 =~ ^[1-9][0-9]*$ ]] || die "soak takes scenarios, serverless, neighbours, operations, tiering, kubernetes, upgrade, full or a number of seeds, such as 100000"
+  [[ $1 =~ ^[1-9][0-9]*$ ]] || die "soak takes scenarios, serverless, neighbours, operations, large, kubernetes, upgrade, full or a number of seeds, such as 100000"
   run_tests --quick -Dtest.compilers= "-Dtest=*SimTest,HandOverTest,RulesAgainstRedisTest,TableKeySpacePropertyTest" \
     -Dpika.rounds=100 -Dpika.acl.programs=3000 -Dpika.differential.programs=3000 \
     "-Dpika.seeds=$1" "-Dpika.storage.seeds=$1"

@@ -398,9 +398,9 @@ class LauncherTest {
     pika(Map.of(), "soak", "neighbours", "-Dpika.cells=N2");
     assertThat(project.resolve("maven.log")).content()
         .contains("-Dpika.full=true -Dit.test=NeighbourLoadIT -Dpika.cells=N2");
-    pika(Map.of(), "soak", "tiering", "-Dpika.megabytes=9");
+    pika(Map.of(), "soak", "large", "-Dpika.megabytes=9");
     assertThat(project.resolve("maven.log")).content()
-        .contains("-Dpika.full=true -Dit.test=LargeTableIT -Dpika.megabytes=9");
+        .contains("-Dpika.full=true -Dit.test=LargeDatabaseIT -Dpika.megabytes=9");
     pika(Map.of(), "soak", "upgrade", "serverless", "-Dpika.released.serverless=old");
     assertThat(project.resolve("maven.log")).content()
         .contains("-Dit.test=ServerlessUpgradeIT -Dpika.released.serverless=old");

@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Locale;
 
 /** Prints results beside their aims as a Markdown table, each row as soon as it is known. */
-final class AimTable {
+public final class AimTable {
   private final PrintWriter out;
   private boolean incomplete;
 
-  AimTable(PrintWriter out) {
+  public AimTable(PrintWriter out) {
     this.out = out;
   }
 
-  void header() {
+  public void header() {
     out.printf("%n| measurement | result | aim |%n|---|---|---|%n");
   }
 
@@ -29,7 +29,7 @@ final class AimTable {
     out.printf("| %s | %s | %s |%n", measurement, result, aim);
   }
 
-  void verdict(Verdict verdict) {
+  public void verdict(Verdict verdict) {
     row(verdict.measurement(), verdict.result(), verdict.goal() + (verdict.met() ? ": met" : ": MISSED"));
   }
 
@@ -66,7 +66,7 @@ final class AimTable {
   }
 
   @FormatMethod
-  static String format(String pattern, Object... values) {
+  public static String format(String pattern, Object... values) {
     return String.format(Locale.ROOT, pattern, values);
   }
 }

@@ -10,24 +10,21 @@ import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.s3.MinioServer;
 import io.pika.testkit.wire.RespConnection;
-import io.pika.tests.Sizes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A table on MinIO that is larger than all local caches: 5 GB at full size. */
+/** A table on MinIO that is larger than all local caches. */
 @EnabledOnOs(OS.LINUX) // reads /proc
 class LargeTableIT {
-  private static final int TABLE_MB = Integer.getInteger("pika.megabytes", Sizes.of(192, 5120));
-  private static final int STORAGE_CACHE_MB = Sizes.of(160, 400);
-  private static final int COMPUTE_CACHE_MB = Sizes.of(16, 100);
+  private static final int TABLE_MB = 192;
+  private static final int STORAGE_CACHE_MB = 160;
+  private static final int COMPUTE_CACHE_MB = 16;
   private static final int COMPUTE_DISK_MB = 500;
-  private static final int WAL_SERVERS = Sizes.of(1, 3);
   /** The retained records, those of the last snapshot, and the raft log, with the default wal-table-limit. */
   private static final int WAL_DISK_MB = 1024;
 
@@ -35,11 +32,11 @@ class LargeTableIT {
   void everyTypeIsReadBackAfterASuspendWithinTheCaps(@TempDir Path directory) throws IOException {
     assumeTrue(MinioServer.program().isPresent(), "minio is not installed");
     TestCluster.Builder layout = TestCluster.of(0).node("gateway-1", "gateway").node("compute-1", "compute")
-        .node("compute-2", "compute").node("storage-1", "storage").nodeSetting("upload-interval", "1s")
-        .nodeSetting("wake-timeout", "60s").nodeSetting("request-timeout", "15s").nodeHeapMb(384)
+        .node("compute-2", "compute").node("storage-1", "storage").node("wal-1", "wal")
+        .nodeSetting("upload-interval", "1s").nodeSetting("wake-timeout", "60s")
+        .nodeSetting("request-timeout", "15s").nodeHeapMb(384)
         .nodeSetting("storage-cache", STORAGE_CACHE_MB + "mb")
         .nodeSetting("compute-cache", COMPUTE_CACHE_MB + "mb");
-    IntStream.rangeClosed(1, WAL_SERVERS).forEach(i -> layout.node("wal-" + i, "wal"));
     try (FaultyS3 s3 = new FaultyS3(directory);
         ServerlessCluster cluster = ServerlessCluster.prepare(layout).withDedicatedCompute()) {
       s3.createBucket("tables");

@@ -10,12 +10,12 @@ import java.util.function.IntSupplier;
  * Maps a position in the load to a key. The first {@code size} positions are a pseudo-random permutation of the key numbers. Later ones
  * repeat it with a higher suffix, so new keys fall between the existing ones.
  */
-record KeyOrder(int size) {
+public record KeyOrder(int size) {
   private static final int ROUNDS = 3;
   private static final int ODD_FACTOR = 0x9E3779B1;
 
   /** Each step permutes the numbers below a power of two. Repeating it until the result is in range permutes that range (cycle walking). */
-  int number(int position) {
+  public int number(int position) {
     int bits = Integer.SIZE - Integer.numberOfLeadingZeros(size);
     int mask = (1 << bits) - 1;
     int number = position % size;
