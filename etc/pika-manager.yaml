@@ -132,6 +132,7 @@ gateway-scale-down-delay: 10m
 usage-interval: 10s
 usage-retention: 35d
 baseline-request-units: 100
+max-table-size: 10tb
 price-currency: USD
 price-million-request-units: "0.20"
 price-compute-hour: "0.10"

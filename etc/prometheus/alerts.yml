@@ -119,6 +119,13 @@ groups:
           summary: "{{ $value }} storage servers cannot use the object store"
           description: Writes continue up to wal-table-limit. ./pika serverless shows the error.
 
+      - alert: PikaStoreShortOfSpace
+        expr: max without (instance) (pika_serverless_short_of_space_servers) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: The disk of the object store is short of space, so history expires early
+          description: Restore windows shrink, and writes are refused once no history is left to give up. Enlarge the disk.
+
       - alert: PikaUploadLag
         expr: max without (instance) (pika_serverless_upload_overdue_seconds) > 120
         for: 5m

@@ -22,6 +22,12 @@ it('a restore in place reaches further back than a branch', () => {
   expect(restoreWindow(timeline(100, 140, [])).earliest).toBe(time(100));
 });
 
+it('the reason for a short window is shown only with the window that it explains', () => {
+  const short: Timeline = { ...timeline(100, 140, []), shortenedBy: 'disk-space' };
+  expect(restoreWindow({ ...short, earliestRestore: time(100) }).shortenedBy).toBe('disk-space');
+  expect(restoreWindow({ ...short, earliestRestore: time(60) }).shortenedBy).toBeUndefined();
+});
+
 const job = (kind: string, name: string, replaces?: string) => ({ kind, table: name, result: { replaces } }) as Job;
 
 it('a job that restores in place is named after the restored table, not after the replaced state', () => {

@@ -1351,7 +1351,10 @@ components:
         latest: {type: string, format: date-time}
         uploadedUntil: {type: string, format: date-time, description: The newest write in the object store; absent if there is none}
         storedBytes: {type: integer}
+        liveBytes: {type: integer, description: "The part of storedBytes that is live data, estimated"}
+        garbageBytes: {type: integer, description: "The rest of storedBytes: overwritten or deleted, and not merged away yet"}
         historyBytes: {type: integer, description: What only the restore window needs in the object store}
+        shortenedBy: {type: string, enum: [age, history-limit, disk-space, earlier-retention], description: Why the window is shorter than the retention; absent if it is not}
         points: {type: array, description: Write activity since the previous point, items: {type: object, properties: {at: {type: string, format: date-time}, writtenBytes: {type: integer}}}}
         branches: {type: array, items: {$ref: "#/components/schemas/Branch"}}
     StoredTable:
@@ -1376,16 +1379,21 @@ components:
         job: {$ref: "#/components/schemas/Job"}
     Tiering:
       type: object
-      description: Counters start with each storage server's process. A table has the first seven fields, while a server reports it.
+      description: Counters start with each storage server's process. A table has the first ten fields, while a server reports it.
       properties:
         hotBytes: {type: integer, description: In the disk caches of storage servers}
         coldBytes: {type: integer, description: Size of the current data in the object store}
+        liveBytes: {type: integer, description: "The part of coldBytes that is live data, estimated"}
+        garbageBytes: {type: integer, description: "The rest of coldBytes: overwritten or deleted, and not merged away yet"}
+        dataBytes: {type: integer, description: "Only of a table: its live data before compression, without the newest writes"}
         historyBytes: {type: integer, description: What only restore windows need in the object store}
         cacheHits: {type: integer}
         cacheMisses: {type: integer}
         cacheHitRate: {type: number, description: 0 to 1; absent before the first read}
         requestCount: {type: integer, description: Object store requests}
         cacheCapacityBytes: {type: integer}
+        indexCacheBytes: {type: integer, description: The memory that index pages may take}
+        storeFreeBytes: {type: integer, description: Only of a server that reads a directory store in place}
         uploadedBytes: {type: integer}
         downloadedBytes: {type: integer}
         requests: {type: object, description: Object store requests by operation, additionalProperties: {type: integer}}

@@ -15,6 +15,8 @@ export interface Timeline {
   /** A restore in place also reaches into the history of replaced states. */
   earliestRestore?: string;
   latest: string;
+  /** Why the window is shorter than the retention. */
+  shortenedBy?: 'age' | 'history-limit' | 'disk-space' | 'earlier-retention';
   points: { at: string; writtenBytes: number }[];
   branches: { id: number; name: string; at?: string }[];
 }

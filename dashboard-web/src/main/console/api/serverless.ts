@@ -13,6 +13,9 @@ export interface UploadLag {
 export interface Tiering {
   hotBytes: number;
   coldBytes: number;
+  /** The two parts of `coldBytes`. */
+  liveBytes: number;
+  garbageBytes: number;
   historyBytes: number;
   cacheHitRate?: number;
   requestCount: number;

@@ -20,9 +20,10 @@ export function writeHistogram(timeline: Timeline, count: number): number[] {
   return bins;
 }
 
-/** The timeline with the window of a restore in place. */
+/** The timeline with the window of a restore in place. What has shortened the table's own window does not explain a longer one. */
 export function restoreWindow(timeline: Timeline): Timeline {
-  return { ...timeline, earliest: timeline.earliestRestore ?? timeline.earliest };
+  const earliest = timeline.earliestRestore ?? timeline.earliest;
+  return { ...timeline, earliest, shortenedBy: earliest === timeline.earliest ? timeline.shortenedBy : undefined };
 }
 
 /** The name of the table that a job restores in place; undefined for other jobs. */

@@ -11,6 +11,8 @@ export function TieringCard({ tiering }: { tiering: Tiering }) {
       <dl class="facts plain">
         <div><dt>{t('tiering.hot')}</dt><dd>{say.bytes(hotBytes)}{capacity}</dd></div>
         <div><dt>{t('tiering.cold')}</dt><dd>{say.bytes(coldBytes)}</dd></div>
+        <div><dt>{t('tiering.live')}</dt><dd>{say.bytes(tiering.liveBytes)}</dd></div>
+        <div><dt>{t('tiering.garbage')}</dt><dd>{say.bytes(tiering.garbageBytes)}</dd></div>
         <div><dt>{t('tiering.history')}</dt><dd>{say.bytes(tiering.historyBytes)}</dd></div>
         {!requests && <div><dt>{t('tiering.requests')}</dt><dd>{say.whole(tiering.requestCount)}</dd></div>}
         <div><dt>{t('tiering.hitRate')}</dt><dd>{cacheHitRate === undefined ? '–' : say.percent(cacheHitRate)}</dd></div>

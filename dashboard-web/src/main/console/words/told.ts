@@ -69,6 +69,8 @@ const TOLD: Partial<Record<Language, Record<string, string>>> = {
     'alert.wal-member-down.hint': '启动该服务器，或添加 WAL 节点以替换它',
     'alert.object-store-failing.hint': '检查存储桶、端点和凭证',
     'alert.upload-lagging.hint': '检查存储节点的负载和对象存储',
+    'alert.store-short-of-space.hint': '扩大磁盘、缩短保留期，或删除表和备份',
+    'alert.table-too-large.hint': '增加数据的写入会被拒绝；请删除数据，或将部分数据移到其他表',
     'alert.descriptor-outdated.hint': '检查对象存储，以及管理器能否访问存储节点的 service-port',
     'alert.metadata-backup-failing.hint': '检查对象存储，以及管理器能否访问存储节点的 service-port',
     'alert.upload-failed.hint': '查看存储节点的日志',

@@ -36,12 +36,16 @@ public final class ManagerChecks {
       }
       Bodies.list(api.get("/alerts").path("alerts"), ClusterBody.Alert.class)
           .forEach(alert -> findings.add(finding(alert, nodes)));
+      List<ServerlessBody.Storage> storage = List.of();
       if (nodes.stream().anyMatch(node -> node.roles().contains("storage"))) {
         ServerlessBody serverless = api.get("/serverless", ServerlessBody.class);
         findings.add(wal(serverless.walGroups()));
-        findings.add(objectStore(serverless.storage()));
+        storage = serverless.storage();
+        findings.add(objectStore(storage));
       }
-      findings.addAll(tables(Bodies.list(api.list("/tables", "tables").path("tables"), TableBody.class)));
+      List<TableBody> tables = Bodies.list(api.list("/tables", "tables").path("tables"), TableBody.class);
+      findings.addAll(tables(tables));
+      findings.addAll(SizingChecks.look(storage, tables));
     } catch (ApiException trouble) {
       findings.add(Finding.fail("manager", String.valueOf(trouble.getMessage()), switch (trouble.kind()) {
         case UNREACHABLE, BROKEN -> "if it should be running, see ./pika logs manager";

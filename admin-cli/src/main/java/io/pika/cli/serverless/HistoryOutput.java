@@ -11,13 +11,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Prints where a table came from, its restore window and its branches. */
+/** Prints where a table came from, its stored bytes, its restore window and its branches. */
 public final class HistoryOutput {
   public static final Column WINDOW = Column.computed("restore window",
       table -> window(table.path("restoreWindow")));
+  public static final Column STORED = Column.computed("stored", table -> stored(table.path("restoreWindow")));
   public static final Column LINEAGE = Column.computed("lineage",
       table -> lineage(Bodies.read(table.path("lineage"), TableBody.Lineage.class)));
 
@@ -56,9 +59,20 @@ public final class HistoryOutput {
     return window.has("error")
         ? "unknown: " + Cells.text(window.path("error"))
         : Cells.text(window.path("earliest")) + " to " + Cells.text(window.path("latest"))
-            + (window.has("historyBytes")
-                ? ", " + Cells.bytes(window.path("historyBytes").asLong(0)) + " of history"
-                : "");
+            + switch (window.path("shortenedBy").asString("")) {
+              case "age" -> ", since the table was created";
+              case "history-limit" -> ", shortened by the history limit";
+              case "disk-space" -> ", shortened for lack of disk space";
+              case "earlier-retention" -> ", because the retention was shorter";
+              default -> "";
+            };
+  }
+
+  /** An older manager tells only of the history. */
+  private static String stored(JsonNode window) {
+    return Stream.of("live", "garbage", "history").filter(part -> window.has(part + "Bytes"))
+        .map(part -> Cells.bytes(window.path(part + "Bytes").asLong(0)) + " " + part)
+        .collect(Collectors.joining(", "));
   }
 
   private static String lineage(TableBody.Lineage lineage) {

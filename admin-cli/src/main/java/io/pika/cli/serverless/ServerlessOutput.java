@@ -154,7 +154,8 @@ public final class ServerlessOutput {
     if (status.tiering() != null && status.tiering().requests() != null) {
       ServerlessBody.Requests requests = status.tiering().requests();
       screen.say("data:   " + tiering(status.tiering()));
-      screen.say("        history: " + Cells.bytes(status.tiering().historyBytes()));
+      screen.say("        history: " + Cells.bytes(status.tiering().historyBytes()) + ", garbage: "
+          + Cells.bytes(status.tiering().garbageBytes()));
       screen.say("        requests: " + requests.get() + " get, " + requests.put() + " put, "
           + requests.list() + " list, " + requests.delete() + " delete");
     }

@@ -50,7 +50,7 @@ public final class ServerlessTable {
   public JsonNode restoreWindow() throws InterruptedException {
     try {
       return api.get(path + "/timeline").asObject().retain("earliest", "latest", "uploadedUntil",
-          "storedBytes", "historyBytes");
+          "storedBytes", "liveBytes", "garbageBytes", "historyBytes", "shortenedBy");
     } catch (ApiException unavailable) {
       return JsonMapper.shared().createObjectNode().put("error", unavailable.getMessage());
     }

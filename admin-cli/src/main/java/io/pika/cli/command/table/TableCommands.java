@@ -235,6 +235,10 @@ public final class TableCommands implements Runnable {
     if (table.eviction() != null && !table.eviction().equals("noeviction")) {
       fields.add(Column.of("eviction", "eviction"));
     }
+    // Last, so that the other fields keep their columns in TSV output.
+    if (table.serverless() != null) {
+      fields.add(HistoryOutput.STORED);
+    }
     if (TenantOutput.isTenantView(table)) {
       fields.removeIf(field -> field.title().equals("placed on") || field.cell().apply(json).isEmpty());
     }

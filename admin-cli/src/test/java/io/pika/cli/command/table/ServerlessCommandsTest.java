@@ -224,6 +224,18 @@ final class ServerlessCommandsTest {
   }
 
   @Test
+  void showSeparatesTheStoredBytesAndExplainsAShortWindow() {
+    manager.answer("GET /tables/shop", 200, table("suspended", 1, "")).answer("GET /tables/shop/timeline", 200,
+        """
+            {"earliest": "then", "latest": "now", "liveBytes": 3072, "garbageBytes": 1024, "historyBytes": 2048,
+             "shortenedBy": "disk-space"}""");
+
+    assertThat(run("table show shop")).isZero();
+    assertThat(out.toString()).containsPattern("stored +3.0 KiB live, 1.0 KiB garbage, 2.0 KiB history")
+        .contains("then to now, shortened for lack of disk space");
+  }
+
+  @Test
   void showCallsComputeNodesByTheirNames() {
     manager.answer("GET /tables/shop", 200,
         """

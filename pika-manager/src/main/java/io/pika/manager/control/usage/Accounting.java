@@ -149,6 +149,7 @@ final class Accounting {
       quotas.forget(id);
     } else {
       alerts.check(table, quotas.counted(table));
+      alerts.checkSize(table, ledger.size(id).getBytes(), options.maxTableBytes());
     }
   }
 

@@ -55,9 +55,10 @@ public final class Metering implements AutoCloseable {
    * See {@link UsageSettings}.
    *
    * @param maxBytes of the hourly records in the metadata store
+   * @param maxTableBytes of the live data of a serverless table
    */
   public record Options(Duration interval, Duration retention, long baselineRate, Prices prices,
-      long maxBytes) {}
+      long maxBytes, long maxTableBytes) {}
 
   /**
    * What metering reads and writes.

@@ -7,7 +7,9 @@ import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ public final class QuotaAlerts {
   private final NavigableMap<Integer, Alert> throttled = new TreeMap<>();
   private final NavigableMap<Integer, Alert> fullTenants = new TreeMap<>();
   private final NavigableMap<Integer, Alert> fullTables = new TreeMap<>();
+  private final NavigableMap<Integer, Alert> maxSizeTables = new TreeMap<>();
   private @Nullable Alert fullLedger;
   private @Nullable Restrictions restrictions;
 
@@ -61,6 +64,16 @@ public final class QuotaAlerts {
         : null);
   }
 
+  /** Unlike a quota, the limit also holds for a table that evicts. A classic table is limited by its nodes' disks. */
+  synchronized void checkSize(TableRecord table, long storedBytes, long maxBytes) {
+    set(maxSizeTables, table.id(), table.isServerless() && exceeds(storedBytes, maxBytes)
+        ? new Alert(Alert.Code.TABLE_TOO_LARGE,
+            "table " + table.name() + " has reached the largest size of a table (max-table-size)",
+            "writes that add data are refused; delete data, or move some to another table", 0, table.id(),
+            table.tenant())
+        : null);
+  }
+
   synchronized void checkLedger(long bytes, long maxBytes) {
     fullLedger = bytes <= maxBytes / 4 * 3
         ? null
@@ -86,6 +99,7 @@ public final class QuotaAlerts {
 
   synchronized void removeTable(int id) {
     set(fullTables, id, null);
+    set(maxSizeTables, id, null);
   }
 
   private void set(Map<Integer, Alert> alerts, int id, @Nullable Alert alert) {
@@ -94,30 +108,36 @@ public final class QuotaAlerts {
     }
   }
 
-  /** Whether the table or its tenant is over a storage quota. */
+  /** Whether the table or its tenant is over a storage quota, or the table is too large. */
   public synchronized boolean isFull(TableRecord table) {
-    return fullTables.containsKey(table.id()) || fullTenants.containsKey(table.tenant());
+    return fullTables.containsKey(table.id()) || maxSizeTables.containsKey(table.id())
+        || fullTenants.containsKey(table.tenant());
   }
 
   public synchronized Restrictions restrictions() {
     if (restrictions == null) {
+      NavigableSet<Integer> full = new TreeSet<>(fullTables.keySet());
+      full.addAll(maxSizeTables.keySet());
       // Random, so that the versions of two terms differ.
       restrictions = Restrictions.newBuilder().setVersion(ThreadLocalRandom.current().nextLong() | 1)
           .setBaselineRate(baselineRate)
-          .addAllFullTables(fullTables.keySet()).addAllFullTenants(fullTenants.keySet())
+          .addAllFullTables(full).addAllMaxSizeTables(maxSizeTables.keySet())
+          .addAllFullTenants(fullTenants.keySet())
           .addAllThrottledTenants(throttled.keySet()).build();
     }
     return restrictions;
   }
 
   public synchronized List<Alert> list() {
-    return Stream.concat(Stream.ofNullable(fullLedger), Stream.of(warned, throttled, fullTenants, fullTables)
+    return Stream.concat(Stream.ofNullable(fullLedger), Stream.of(warned, throttled, fullTenants, fullTables, maxSizeTables)
         .flatMap(alerts -> alerts.values().stream().limit(MAX_LISTED))).toList();
   }
 
   public synchronized List<Alert> of(int tenant) {
     return Stream.concat(
         Stream.of(warned, throttled, fullTenants).flatMap(alerts -> Stream.ofNullable(alerts.get(tenant))),
-        fullTables.values().stream().filter(alert -> alert.tenant() == tenant)).toList();
+        Stream.of(fullTables, maxSizeTables).flatMap(alerts -> alerts.values().stream())
+            .filter(alert -> alert.tenant() == tenant))
+        .toList();
   }
 }

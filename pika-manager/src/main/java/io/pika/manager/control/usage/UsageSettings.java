@@ -17,6 +17,9 @@ public final class UsageSettings {
   public static final Setting<Integer> BASELINE = Setting.integer("baseline-request-units", 100,
       "Request units per second for a tenant that has reached its monthly allowance or spend limit.")
       .between("1", "1000000000").since("0.2");
+  public static final Setting<Long> MAX_TABLE_SIZE = Setting.bytes("max-table-size", "10tb",
+      "Live data at which a serverless table refuses commands that add data.").between("1mb", "10tb")
+      .since("0.4");
   public static final Setting<String> CURRENCY = Setting
       .string("price-currency", "USD", "Currency of the prices and spend limits. It only labels them.")
       .check(code -> code.matches("[A-Z]{3}"), "a code such as EUR").since("0.3");
@@ -45,7 +48,7 @@ public final class UsageSettings {
   public static Metering.Options defaults() {
     return read(
         Settings.of(SettingsSpec.of("pika-manager", INTERVAL, RETENTION, BASELINE, CURRENCY, REQUEST_PRICE,
-            COMPUTE_PRICE, STORAGE_PRICE, EGRESS_PRICE, STORE_WRITE_PRICE, STORE_READ_PRICE)));
+            COMPUTE_PRICE, STORAGE_PRICE, EGRESS_PRICE, STORE_WRITE_PRICE, STORE_READ_PRICE, MAX_TABLE_SIZE)));
   }
 
   public static Metering.Options read(Settings settings) {
@@ -55,6 +58,6 @@ public final class UsageSettings {
             price.applyAsDouble(STORAGE_PRICE), price.applyAsDouble(EGRESS_PRICE),
             price.applyAsDouble(STORE_WRITE_PRICE), price.applyAsDouble(STORE_READ_PRICE),
             settings.get(CURRENCY)),
-        Runtime.getRuntime().maxMemory() / 16);
+        Runtime.getRuntime().maxMemory() / 16, settings.get(MAX_TABLE_SIZE));
   }
 }

@@ -100,6 +100,11 @@ public final class ServerlessAlerts {
   private void checkStorage(StorageHealth server) {
     int node = server.node().id();
     String name = "storage " + NodeRecord.label(server.node());
+    if (server.report().getTiering().getShortOfSpace()) {
+      alerts.add(new Alert(Code.STORE_SHORT_OF_SPACE,
+          "the object store of " + name + " is short of disk space, so the largest histories expire early",
+          "enlarge the disk, shorten retentions, or drop tables and backups", node, Alert.NO_TABLE));
+    }
     if (!server.report().getError().isEmpty()) {
       alerts.add(new Alert(Code.OBJECT_STORE_FAILING, name + " cannot use "
           + server.report().getObjectStore() + ": " + server.report().getError(),
@@ -127,9 +132,11 @@ public final class ServerlessAlerts {
 
   private void reportHistory(TableTiering table) {
     addForTable(Code.HISTORY_LIMITED, table.getTable(),
-        "has reached its history limit, so it can be restored only back to "
-            + Instant.ofEpochMilli(table.getHistoryLimitedMs()),
-        "shorten its retention or take backups; an operator can raise history-ratio or history-allowance");
+        (table.getLimitedByDisk() ? "has given up history for disk space" : "has reached its history limit")
+            + ", so it can be restored only back to " + Instant.ofEpochMilli(table.getHistoryLimitedMs()),
+        table.getLimitedByDisk()
+            ? "an operator can enlarge the disk of the object store"
+            : "shorten its retention or take backups; an operator can raise history-ratio or history-allowance");
   }
 
   private void addForTable(Code code, int id, String condition, String hint) {

@@ -26,6 +26,8 @@ public final class Tiering {
           .setCacheMisses(sum.getCacheMisses() + one.getCacheMisses())
           .setStoredBytes(sum.getStoredBytes() + one.getStoredBytes())
           .setHistoryBytes(sum.getHistoryBytes() + one.getHistoryBytes())
+          .setGarbageBytes(sum.getGarbageBytes() + one.getGarbageBytes())
+          .setIndexCacheBytes(sum.getIndexCacheBytes() + one.getIndexCacheBytes())
           .setUploadedBytes(sum.getUploadedBytes() + one.getUploadedBytes())
           .setDownloadedBytes(sum.getDownloadedBytes() + one.getDownloadedBytes());
       one.getRequestsMap().forEach(
@@ -63,6 +65,9 @@ public final class Tiering {
             .setRequests(sum.getRequests() + one.getRequests())
             .setStoredBytes(Math.max(sum.getStoredBytes(), one.getStoredBytes()))
             .setHistoryBytes(Math.max(sum.getHistoryBytes(), one.getHistoryBytes()))
+            .setGarbageBytes(Math.max(sum.getGarbageBytes(), one.getGarbageBytes()))
+            .setDataBytes(Math.max(sum.getDataBytes(), one.getDataBytes()))
+            .setLimitedByDisk(sum.getLimitedByDisk() || one.getLimitedByDisk())
             .setCacheHits(sum.getCacheHits() + one.getCacheHits())
             .setCacheMisses(sum.getCacheMisses() + one.getCacheMisses()).build());
   }

@@ -22,10 +22,12 @@ public record ServerlessBody(Phases tables, Pool pool, @Nullable Tiering tiering
 
   public record Labels(String host, String revision, boolean draining, @Nullable String computeClass) {}
 
-  /** The figures of one table have no capacity, transfers or requests by operation. */
+  /** The figures of one table have no capacities, transfers or requests by operation, and only they have {@code dataBytes}. */
   public record Tiering(long cacheHits, long cacheMisses, @Nullable Double cacheHitRate, long hotBytes,
       @Nullable Long cacheCapacityBytes, long coldBytes, long historyBytes, @Nullable Long uploadedBytes,
-      @Nullable Long downloadedBytes, long requestCount, @Nullable Requests requests) {}
+      @Nullable Long downloadedBytes, long requestCount, @Nullable Requests requests, long liveBytes,
+      long garbageBytes, @Nullable Long dataBytes, @Nullable Long indexCacheBytes,
+      @Nullable Long storeFreeBytes) {}
 
   public record Requests(long get, long put, long list, long delete) {}
 

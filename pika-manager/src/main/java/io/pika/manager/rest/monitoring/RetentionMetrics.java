@@ -14,8 +14,9 @@ import io.pika.manager.state.table.TableRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
-/** The size of the history of serverless tables as Prometheus text: in all, and for the largest tables and tenants. */
+/** The live data, garbage and history of serverless tables as Prometheus text: in all, and for the largest tables and tenants. */
 final class RetentionMetrics {
   private static final int MAX_SERIES = 100;
 
@@ -27,13 +28,6 @@ final class RetentionMetrics {
     List<StorageHealth> servers = ServerlessStatus.of(term).storage();
     TieringStatus total = Tiering.total(servers);
     List<TableTiering> reports = Tiering.tables(servers).toList();
-    Map<String, Long> tables = new HashMap<>();
-    for (TableTiering report : reports) {
-      TableRecord table = term.state().table(report.getTable());
-      if (table != null && report.getHistoryBytes() > 0) {
-        tables.put(table.name(), report.getHistoryBytes());
-      }
-    }
     Map<String, Long> tenants = new HashMap<>();
     total.getTenantHistoryBytesMap().forEach((id, bytes) -> {
       TenantRecord tenant = term.state().tenant(id);
@@ -48,14 +42,39 @@ final class RetentionMetrics {
     metrics.gauge("pika_serverless_history_limited_tables",
         "Tables whose restore window the history limit has shortened",
         reports.stream().filter(TableTiering::hasHistoryLimitedMs).count());
-    metrics.largest("pika_serverless_table_history_bytes", "table", tables);
-    metrics.largest("pika_serverless_tenant_history_bytes", "tenant", tenants);
+    metrics.gauge("pika_serverless_live_bytes", "The part of the cold bytes that is live data",
+        total.getStoredBytes() - total.getGarbageBytes());
+    metrics.gauge("pika_serverless_garbage_bytes",
+        "The part of the cold bytes that is overwritten or deleted, and waits for a merge",
+        total.getGarbageBytes());
+    metrics.gauge("pika_serverless_short_of_space_servers",
+        "Storage servers that expire history early to keep space on the object store's disk",
+        servers.stream().filter(server -> server.report().getTiering().getShortOfSpace()).count());
+    metrics.largest("pika_serverless_table_live_bytes", "table", "live data",
+        byName(term, reports, table -> table.getStoredBytes() - table.getGarbageBytes()));
+    metrics.largest("pika_serverless_table_garbage_bytes", "table", "garbage",
+        byName(term, reports, TableTiering::getGarbageBytes));
+    metrics.largest("pika_serverless_table_history_bytes", "table", "history",
+        byName(term, reports, TableTiering::getHistoryBytes));
+    metrics.largest("pika_serverless_tenant_history_bytes", "tenant", "history", tenants);
     return metrics.registry.scrape();
   }
 
-  private void largest(String name, String label, Map<String, Long> bytes) {
+  private static Map<String, Long> byName(Term term, List<TableTiering> reports,
+      ToLongFunction<TableTiering> bytes) {
+    Map<String, Long> tables = new HashMap<>();
+    for (TableTiering report : reports) {
+      TableRecord table = term.state().table(report.getTable());
+      if (table != null && bytes.applyAsLong(report) > 0) {
+        tables.put(table.name(), bytes.applyAsLong(report));
+      }
+    }
+    return tables;
+  }
+
+  private void largest(String name, String label, String part, Map<String, Long> bytes) {
     bytes.entrySet().stream().sorted(Map.Entry.<String, Long>comparingByValue().reversed()).limit(MAX_SERIES)
-        .forEach(each -> gauge(name, "Object store size of a " + label + "'s history", each.getValue(), label,
+        .forEach(each -> gauge(name, "Object store size of a " + label + "'s " + part, each.getValue(), label,
             each.getKey()));
   }
 

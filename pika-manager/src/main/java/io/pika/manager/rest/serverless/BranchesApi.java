@@ -2,10 +2,12 @@ package io.pika.manager.rest.serverless;
 
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.HistoryProto.Window;
+import io.pika.core.rpc.TableTiering;
 import io.pika.manager.jobs.branch.Ancestry;
 import io.pika.manager.jobs.branch.BranchTasks;
 import io.pika.manager.jobs.branch.StorageCalls;
 import io.pika.manager.jobs.task.NodeChannels;
+import io.pika.manager.monitoring.status.Tiering;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.JsonFields;
@@ -175,7 +177,13 @@ public final class BranchesApi {
         .put("retention", Durations.format(retentionMs))
         .put("retentionMs", retentionMs).put("earliest", Views.time(window.getFromMs()))
         .put("latest", Views.time(window.getToMs())).put("storedBytes", window.getUploaded().getBytes())
-        .put("historyBytes", window.getUploaded().getHistoryBytes());
+        .put("historyBytes", window.getUploaded().getHistoryBytes())
+        .put("liveBytes", window.getUploaded().getBytes() - window.getUploaded().getGarbageBytes())
+        .put("garbageBytes", window.getUploaded().getGarbageBytes());
+    ShortWindow
+        .of(window, retentionMs, table.createdAtMs(),
+            Tiering.ofTable(call.term(), table.id()).orElse(TableTiering.getDefaultInstance()))
+        .ifPresent(reason -> json.put("shortenedBy", Views.word(reason)));
     // A restore in place can reach further back than a branch: into the state that an earlier restore has replaced.
     TableRecord oldest = Ancestry.asOf(call.term().state(), table, 0);
     json.put("earliestRestore",

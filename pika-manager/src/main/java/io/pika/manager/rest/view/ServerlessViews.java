@@ -164,7 +164,9 @@ public final class ServerlessViews {
   private static ServerlessBody.Tiering tiering(TableTiering table) {
     return new ServerlessBody.Tiering(table.getCacheHits(), table.getCacheMisses(),
         hitRate(table.getCacheHits(), table.getCacheMisses()), table.getCachedBytes(), null,
-        table.getStoredBytes(), table.getHistoryBytes(), null, null, table.getRequests(), null);
+        table.getStoredBytes(), table.getHistoryBytes(), null, null, table.getRequests(), null,
+        table.getStoredBytes() - table.getGarbageBytes(), table.getGarbageBytes(), table.getDataBytes(), null,
+        null);
   }
 
   private static ServerlessBody.Tiering tiering(TieringStatus all) {
@@ -173,7 +175,9 @@ public final class ServerlessViews {
         all.getStoredBytes(), all.getHistoryBytes(), all.getUploadedBytes(), all.getDownloadedBytes(),
         all.getRequestsMap().values().stream().mapToLong(Long::longValue).sum(),
         new ServerlessBody.Requests(all.getRequestsOrDefault("get", 0), all.getRequestsOrDefault("put", 0),
-            all.getRequestsOrDefault("list", 0), all.getRequestsOrDefault("delete", 0)));
+            all.getRequestsOrDefault("list", 0), all.getRequestsOrDefault("delete", 0)),
+        all.getStoredBytes() - all.getGarbageBytes(), all.getGarbageBytes(), null, all.getIndexCacheBytes(),
+        all.hasStoreFreeBytes() ? all.getStoreFreeBytes() : null);
   }
 
   private static @Nullable Double hitRate(long hits, long misses) {

@@ -241,6 +241,20 @@ class AccountingTest {
   }
 
   @Test
+  void aTableWithoutAQuotaIsFullAboveTheLargestSize() {
+    resize(10L << 40);
+    assertThat(alerts.restrictions().getFullTablesList()).isEmpty();
+    resize((10L << 40) + 1);
+    accounting = newTerm();
+    assertThat(alerts.restrictions().getFullTablesList()).containsExactly(7);
+    assertThat(alerts.restrictions().getMaxSizeTablesList()).containsExactly(7);
+    assertThat(codes()).containsExactly(Alert.Code.TABLE_TOO_LARGE);
+    resize(9L << 40);
+    assertThat(alerts.restrictions().getFullTablesList()).isEmpty();
+    assertThat(codes()).isEmpty();
+  }
+
+  @Test
   void replacedStatesCountOnlyBeyondAQuotaOfTheirOwn() {
     limit("storedBytes", 1000);
     putTable(8, "acme/shop-before", Serverless.Phase.SUSPENDED);

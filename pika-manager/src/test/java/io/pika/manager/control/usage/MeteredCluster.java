@@ -84,7 +84,8 @@ final class MeteredCluster implements AutoCloseable {
     Metering term = new Metering(
         new Metering.Sources(state, store, new Compare.Absent(Bytes.of("deposed")), _ -> OptionalLong.empty(),
             nowMs::get, () -> 0),
-        new Metering.Options(defaults.interval(), defaults.retention(), 100, defaults.prices(), maxBytes));
+        new Metering.Options(defaults.interval(), defaults.retention(), 100, defaults.prices(), maxBytes,
+            defaults.maxTableBytes()));
     term.tick();
     return term;
   }

@@ -172,6 +172,27 @@ final class ServerlessMonitoringTest {
     assertThat(Tiering.historyBytesOfTenant(cluster.server.term(), 0)).isEqualTo(700);
   }
 
+  @Test
+  void liveDataAndGarbageAreShownApartAndAShortageOfSpaceIsAnAlert() throws Exception {
+    cluster.addCompute();
+    int id = cluster.shop().id();
+    cluster.serverReports(2,
+        heartbeat -> heartbeat.getStorageBuilder().getTieringBuilder().setStoredBytes(900).setGarbageBytes(300)
+            .setShortOfSpace(true).setStoreFreeBytes(5).addTablesBuilder().setTable(id).setStoredBytes(900)
+            .setGarbageBytes(300).setDataBytes(2000).setHistoryLimitedMs(60_000).setLimitedByDisk(true));
+
+    assertThat(cluster.get("/tables").at("/tables/0/serverless/tiering").toString())
+        .contains("\"liveBytes\":600", "\"garbageBytes\":300", "\"dataBytes\":2000");
+    assertThat(cluster.get("/serverless").findValuesAsString("storeFreeBytes")).containsExactly("5");
+    assertThat(cluster.metrics()).contains("pika_serverless_live_bytes 600.0",
+        "pika_serverless_garbage_bytes 300.0", "pika_serverless_table_live_bytes{table=\"shop\"} 600.0",
+        "pika_serverless_table_garbage_bytes{table=\"shop\"} 300.0",
+        "pika_serverless_short_of_space_servers 1.0");
+    assertThat(lastingAlerts()).containsOnlyKeys("store-short-of-space", "history-limited").containsEntry(
+        "history-limited",
+        "table shop has given up history for disk space, so it can be restored only back to 1970-01-01T00:01:00Z");
+  }
+
   private void idleOut() {
     cluster.computeReports(ComputeEvent.COMPUTE_IDLE, "");
     cluster.computeReports(ComputeEvent.COMPUTE_RELEASED, "");

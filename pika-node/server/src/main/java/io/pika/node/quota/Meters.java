@@ -141,6 +141,10 @@ public final class Meters implements StorageMeter, MeterBinder {
   }
 
   private Reply.@Nullable Err storageError(Table table) {
+    if (contains(restrictions.getMaxSizeTablesList(), table.id())) {
+      return Reply.error("OOM command not allowed when this table has reached the largest size of a table"
+          + " (max-table-size); delete data, or write to another table");
+    }
     boolean tableIsFull = contains(restrictions.getFullTablesList(), table.id());
     return tableIsFull || contains(restrictions.getFullTenantsList(), table.tenant())
         ? Reply.error("OOM command not allowed when this " + (tableIsFull ? "table" : "tenant")

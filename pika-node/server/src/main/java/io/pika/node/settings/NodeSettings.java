@@ -223,7 +223,7 @@ public final class NodeSettings {
           + " If only upload-interval is set, that applies to all sizes.")
       .between("100ms", "1h").since("0.3");
   public static final Setting<Integer> HISTORY_RATIO = Setting.integer("history-ratio", 10,
-      "Role storage: a table's oldest history expires early above this multiple of the table's size. 0: no limit.")
+      "Role storage: a table's oldest history expires early above this multiple of the table's size. 0: never, even if the store's disk fills.")
       .between("0", "1000000").since("0.3");
   public static final Setting<Long> HISTORY_ALLOWANCE = Setting.bytes("history-allowance", "1gb",
       "Role storage: history that a table may keep whatever its size. A small storage quota lowers it.")

@@ -255,6 +255,17 @@ class MeteringTest {
   }
 
   @Test
+  void aTableOfTheLargestSizeRefusesGrowthButServesReadsAndDeletes() throws IOException {
+    RespConnection client = leader.shopper();
+    client.call("SET", "k", "old");
+    manager.restrictions.addFullTables(ServedNode.SHOP).addMaxSizeTables(ServedNode.SHOP);
+    report(leader);
+    assertThat(client.call("SET", "l", "new").text()).startsWith("OOM").contains("largest size of a table");
+    assertThat(client.call("GET", "k").text()).isEqualTo("old");
+    assertThat(client.call("DEL", "k").number()).isEqualTo(1);
+  }
+
+  @Test
   void anEscalatedScriptStaysUnderTheStorageQuota() throws IOException {
     Table shop = ServedNode.shop(false, TableState.READY);
     leader.put(new Table(shop.id(), shop.name(), shop.slots(), shop.state(), false, shop.passwordHash(),

@@ -13,6 +13,7 @@ import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.core.rpc.TieringStatus;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
+import io.pika.node.admission.AdmissionController;
 import io.pika.node.encryption.KeySource;
 import io.pika.node.log.LogRecord;
 import io.pika.node.storage.history.ManifestContents;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.data.Percentage;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -139,6 +141,7 @@ class HistoryLimitTest {
     assertThat(limit.forQuota(20 << 20).allowanceBytes()).isEqualTo(200 << 20);
     assertThat(limit.forQuota(1).allowanceBytes()).isEqualTo(FoldPolicy.MAX_TAIL_BYTES);
     assertThat(new HistoryLimit(0, 1).isExceeded(Long.MAX_VALUE, 1)).isFalse();
+    assertThat(limit.within(() -> 100).forQuota(1).isExceeded(101, 1L << 30)).isTrue();
   }
 
   @Test
@@ -168,6 +171,52 @@ class HistoryLimitTest {
     } finally {
       running.close();
     }
+  }
+
+  @Test
+  void aSuspendedTableGivesUpHistoryWhenTheDiskFillsAndNoMoreThanNeeded() throws Exception {
+    for (int i = 0; i < 12; i++) {
+      model.clockMs += 10;
+      model.put("key", 4 << 20);
+      server.settle();
+    }
+    long whole = historyBytes();
+    model.epoch++;
+    Topology topology = new Topology();
+    enterLevel(topology, FeatureLevel.SAFEGUARDS);
+    AtomicLong diskBytes = new AtomicLong(store.bytes() + (2L << 30));
+    try (StorageServer running = StorageServer.start(
+        new StorageServer.Options(1, ManualServer.CLUSTER, directory.resolve("node"), topology,
+            _ -> model.wal(), store, Duration.ofDays(1), 64 << 20, KeySource.NONE,
+            new HistoryLimit(10, 1L << 30)),
+        new StorageMeter.None(), new AdmissionController(System::nanoTime),
+        () -> diskBytes.get() - store.bytes())) {
+      await(() -> tiering(running).getHistoryBytes() == whole && tiering(running).hasStoreFreeBytes());
+      assertThat(tiering(running).getShortOfSpace()).isFalse();
+
+      diskBytes.set(store.bytes() + (1L << 30) - (10 << 20));
+      await(() -> diskBytes.get() - store.bytes() >= 1L << 30 && tiering(running).getHistoryBytes() < whole);
+      TieringStatus cut = tiering(running);
+      assertThat(cut.getShortOfSpace()).isTrue();
+      assertThat(cut.getHistoryBytes()).isGreaterThan(whole - (20 << 20));
+      assertThat(cut.getTables(0).getLimitedByDisk()).isTrue();
+      assertBranches(2, cut.getTables(0).getHistoryLimitedMs());
+    }
+  }
+
+  @Test
+  void overwrittenDataIsGarbageUntilItIsMerged() throws Exception {
+    for (int key = 0; key < 30; key++) {
+      model.put("key" + key, VALUE_BYTES);
+    }
+    server.settle();
+    assertThat(ManifestContents.garbageBytes(server.table.fetchManifest())).isLessThan(VALUE_BYTES);
+    for (int key = 0; key < 15; key++) {
+      model.put("key" + key, VALUE_BYTES);
+    }
+    server.settle();
+    assertThat(ManifestContents.summarize(server.table.fetchManifest()).getGarbageBytes())
+        .isCloseTo(15L * VALUE_BYTES, Percentage.withPercentage(25));
   }
 
   private void enterLevel(Topology topology, int level) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ScriptPermissions(@Nullable User user, BiConsumer<Request, Denial> log, boolean overQuota) {
   static final ScriptPermissions ALL = new ScriptPermissions(null, (call, denial) -> {}, false);
-  static final String OVER_QUOTA = "OOM command not allowed when over the storage quota; delete data or raise the quota";
+  static final String OVER_QUOTA = "OOM command not allowed when over the storage quota or max-table-size; delete data or raise the quota";
 
   /** As in Redis, a program that declares flags is checked against the quota once, and any other at its calls. */
   ScriptPermissions forRun(Program program) {

@@ -191,10 +191,21 @@ public final class ManifestContents {
     return Math.max(0, head.getRetiredBytes() - head.getExpiredBytes());
   }
 
+  /** An estimate of the part of {@link #storedBytes} that is overwritten or deleted. Deltas count as live until they are folded. */
+  public static long garbageBytes(Manifest manifest) {
+    Image image = manifest.getImage();
+    long storedBytes = Images.storedBytes(image);
+    long usedBytes = storedBytes - Images.layers(image).stream().mapToLong(Layer::getUnusedBytes).sum();
+    double liveShare = Math.min(1, (double) Images.liveBytes(image) / Math.max(1, image.getRawBytes()));
+    return storedBytes - Math.round(Math.max(0, usedBytes) * liveShare);
+  }
+
   public static StoredState summarize(Manifest manifest) {
     return StoredState.newBuilder().setSlotCount(manifest.getSlotCount())
         .setKeys(manifest.getSlotsList().stream().mapToLong(SlotCheckpoint::getKeys).sum())
         .setBytes(storedBytes(manifest)).setHistoryBytes(historyBytes(manifest))
+        .setGarbageBytes(garbageBytes(manifest))
+        .setHistoryLimitedMs(manifest.getHistoryLimited() ? manifest.getHistoryFromMs() : 0)
         .setTimeMs(manifest.getTimeMs()).setWalEnd(manifest.getWalEnd())
         .setEpoch(highestEpoch(manifest)).setOriginPrefix(manifest.getOriginPrefix())
         .setOriginTimeMs(manifest.getOriginTimeMs()).build();

@@ -22,9 +22,14 @@ final class RetentionRules {
     return isFinalized();
   }
 
-  /** An upgraded cluster keeps its restore windows until the operator finalizes. A tenant's tables share its quota equally. */
+  /** An upgraded cluster keeps its restore windows until the operator finalizes. */
+  boolean limitsHistory() {
+    return configured.ratio() > 0 && isFinalized() && !keepsAll();
+  }
+
+  /** A tenant's tables share its quota equally. */
   HistoryLimit limitOf(Table table) {
-    if (!isFinalized() || keepsAll()) {
+    if (!limitsHistory()) {
       return HistoryLimit.NONE;
     }
     HistoryLimit limit = configured.forQuota(table.limits().storedBytes());

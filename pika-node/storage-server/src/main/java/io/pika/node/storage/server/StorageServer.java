@@ -36,6 +36,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,11 @@ public final class StorageServer implements Role {
       this(self, clusterId, directory, topology, wal, objects, uploadInterval, cacheBytes, keys,
           HistoryLimit.NONE);
     }
+
+    private Options within(HistorySpace space) {
+      return new Options(self, clusterId, directory, topology, wal, objects, uploadIntervals, cacheBytes,
+          keys, historyLimit.within(space::capBytes), placement, storeDirectory);
+    }
   }
 
   private final Topology topology;
@@ -99,6 +105,7 @@ public final class StorageServer implements Role {
   private final ExecutorService prefetch = Pools.elastic("storage-prefetch", PREFETCH_THREADS);
   private final ReadService reads;
   private final TieringReport tiering;
+  private final StoreDiskMonitor storeDisk;
   private final HistoryService history;
   private final ManagerObjectService managerObjects;
 
@@ -125,11 +132,13 @@ public final class StorageServer implements Role {
             .atLevel(() -> options.topology().config().featureLevel())
             .replicaWhile(() -> options.topology().config().role().kind() == RegionRole.Kind.STANDBY),
         new ManifestCache(), admission);
-    tables = new TableScheduler(options, context, probe, meter);
+    HistorySpace space = new HistorySpace();
+    tables = new TableScheduler(options.within(space), context, probe, meter);
     history = new HistoryService(options, context, tables);
     managerObjects = new ManagerObjectService(objects, options.clusterId());
     reads = new ReadService(options, context, tables);
-    tiering = new TieringReport(options, context, meter);
+    tiering = new TieringReport(options, context, meter, space);
+    storeDisk = new StoreDiskMonitor(options, space, tiering, tables);
   }
 
   /** Waits for neither the object store nor the WAL. */
@@ -138,10 +147,20 @@ public final class StorageServer implements Role {
   }
 
   public static StorageServer start(Options options, StorageMeter meter, AdmissionController admission) {
+    Path directory = options.storeDirectory();
+    return start(options, meter, admission, directory == null ? null : () -> FreeSpace.of(directory));
+  }
+
+  /** @param storeSpace the free space of the store's disk; null if the store has none */
+  public static StorageServer start(Options options, StorageMeter meter, AdmissionController admission,
+      @Nullable LongSupplier storeSpace) {
     StorageServer server = new StorageServer(options, meter, admission);
     server.probing.execute(server::probeOnceJoined);
     server.tables.start();
     server.reads.start();
+    if (storeSpace != null) {
+      server.storeDisk.start(storeSpace);
+    }
     return server;
   }
 
@@ -198,6 +217,7 @@ public final class StorageServer implements Role {
     TieringStatus.Builder usage = TieringStatus.newBuilder().setCacheBytes(cache.usedBytes());
     objects.addTo(usage);
     tiering.addTo(usage, tables.polled());
+    storeDisk.addTo(usage);
     heartbeat.setStorage(StorageStatus.newBuilder().setTiering(usage).setObjectStore(objects.location())
         .setError(probe.error()).setWarning(probe.warning())
         .addAllTables(reported.values()));
@@ -262,6 +282,7 @@ public final class StorageServer implements Role {
   public void close() {
     Pools.stop(probing);
     Pools.stop(recovering);
+    storeDisk.close();
     reads.close();
     Pools.stop(prefetch);
     tables.close();

@@ -9,6 +9,7 @@ import io.pika.core.rpc.TieringStatus;
 import io.pika.node.storage.StorageMeter;
 import io.pika.node.storage.cache.TableUsage;
 import io.pika.node.storage.history.ManifestContents;
+import io.pika.node.storage.image.Images;
 import io.pika.node.storage.table.StoredTable;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The sizes and cache use of tables, for the heartbeat, and their requests for the meter. It does no I/O. Thread-safe. */
@@ -27,6 +29,7 @@ final class TieringReport {
   private final StorageServer.Options options;
   private final StoredTable.Context context;
   private final StorageMeter meter;
+  private final HistorySpace space;
   /** As of each table's last refresh. Stored bytes outlast the manifests in the cache. */
   private final Map<Integer, TableTiering> known = new ConcurrentHashMap<>();
   /** Over the tables with cache use, which finds new ones, and over the known ones, which finds dropped ones. */
@@ -36,7 +39,9 @@ final class TieringReport {
   private final Map<Integer, Long> historyByTenant = new HashMap<>();
   private List<TableTiering> listed = List.of();
 
-  TieringReport(StorageServer.Options options, StoredTable.Context context, StorageMeter meter) {
+  TieringReport(StorageServer.Options options, StoredTable.Context context, StorageMeter meter,
+      HistorySpace space) {
+    this.space = space;
     this.meter = meter;
     this.options = options;
     this.context = context;
@@ -48,19 +53,36 @@ final class TieringReport {
    * of others.
    */
   synchronized void addTo(TieringStatus.Builder status, Stream<Integer> busy) {
-    Set<Integer> due = new TreeSet<>(busy.toList());
-    listed.forEach(table -> due.add(table.getTable()));
-    rotations.forEach(rotation -> due.addAll(rotation.next()));
-    due.forEach(this::refresh);
-    listed = due.stream().flatMap(id -> Stream.ofNullable(known.get(id)))
+    listed = refreshDue(busy).stream().flatMap(id -> Stream.ofNullable(known.get(id)))
         .sorted(Comparator.comparing(TableTiering::hasHistoryLimitedMs)
             .thenComparingLong(TableTiering::getCachedBytes)
             .thenComparingLong(TableTiering::getStoredBytes).reversed())
         .limit(MAX_TABLES).toList();
-    status.mergeFrom(totals.build()).setCacheCapacityBytes(options.cacheBytes()).addAllTables(listed);
+    status.mergeFrom(totals.build()).setCacheCapacityBytes(options.cacheBytes()).addAllTables(listed)
+        .setIndexCacheBytes(context.blocks().indexPages().capacityBytes());
     historyByTenant.entrySet().stream().sorted(Map.Entry.<Integer, Long>comparingByValue().reversed())
         .limit(MAX_TENANTS)
         .forEach(tenant -> status.putTenantHistoryBytes(tenant.getKey(), tenant.getValue()));
+  }
+
+  /** Refreshes as {@link #addTo} does. */
+  synchronized TieringStatus totals(Stream<Integer> busy) {
+    refreshDue(busy);
+    return totals.build();
+  }
+
+  /** The bytes by table, as of the last refresh. */
+  Map<Integer, Long> histories() {
+    return known.values().stream().filter(table -> table.getHistoryBytes() > 0)
+        .collect(Collectors.toMap(TableTiering::getTable, TableTiering::getHistoryBytes, Math::max));
+  }
+
+  private Set<Integer> refreshDue(Stream<Integer> busy) {
+    Set<Integer> due = new TreeSet<>(busy.toList());
+    listed.forEach(table -> due.add(table.getTable()));
+    rotations.forEach(rotation -> due.addAll(rotation.next()));
+    due.forEach(this::refresh);
+    return due;
   }
 
   private void refresh(int id) {
@@ -70,6 +92,7 @@ final class TieringReport {
     TableTiering after = TableTiering.getDefaultInstance();
     if (table == null || usage == null || !table.isServerless()) {
       known.remove(id);
+      space.forget(id);
     } else {
       TableTiering.Builder sizes = sizes(table, before);
       // A store that is read in place is all on the local disk.
@@ -83,6 +106,7 @@ final class TieringReport {
     totals.setCacheHits(totals.getCacheHits() + after.getCacheHits() - before.getCacheHits())
         .setCacheMisses(totals.getCacheMisses() + after.getCacheMisses() - before.getCacheMisses())
         .setStoredBytes(totals.getStoredBytes() + after.getStoredBytes() - before.getStoredBytes())
+        .setGarbageBytes(totals.getGarbageBytes() + after.getGarbageBytes() - before.getGarbageBytes())
         .setHistoryBytes(totals.getHistoryBytes() + after.getHistoryBytes() - before.getHistoryBytes());
     addHistory(before.getTenant(), -before.getHistoryBytes());
     addHistory(after.getTenant(), after.getHistoryBytes());
@@ -102,6 +126,7 @@ final class TieringReport {
     TableTiering.Builder sizes = before.toBuilder();
     context.manifests().get(serverless.storage()).ifPresent(head -> {
       sizes.setStoredBytes(ManifestContents.storedBytes(head))
+          .setGarbageBytes(ManifestContents.garbageBytes(head)).setDataBytes(Images.dataBytes(head.getImage()))
           .setHistoryBytes(ManifestContents.historyBytes(head)).clearHistoryLimitedMs();
       if (head.getHistoryLimited()) {
         sizes.setHistoryLimitedMs(head.getHistoryFromMs());
@@ -109,6 +134,8 @@ final class TieringReport {
     });
     boolean windowIsWhole = sizes.getHistoryLimitedMs() <= System.currentTimeMillis()
         - serverless.retentionMs();
-    return windowIsWhole ? sizes.clearHistoryLimitedMs() : sizes;
+    return windowIsWhole
+        ? sizes.clearHistoryLimitedMs().clearLimitedByDisk()
+        : sizes.setLimitedByDisk(space.hasCutSince(table.id(), sizes.getHistoryLimitedMs()));
   }
 }
