@@ -13,13 +13,15 @@ import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One authenticated gRPC channel per node, opened on first use. Callers set their own deadlines. Thread-safe. */
+/** Authenticated gRPC channels to the nodes, opened on first use. Callers set their own deadlines. Thread-safe. */
 public final class ServiceChannels implements AutoCloseable {
+  private record Key(int node, int connection) {}
+
   private final RpcTransport transport;
   private final Topology topology;
   private final Supplier<String> credential;
   private final @Nullable ClusterTls clusterTls;
-  private final ChannelCache<Integer> channels;
+  private final ChannelCache<Key> channels;
 
   public ServiceChannels(Topology topology, Credentials credentials) throws IOException {
     this(topology, credentials::secret, credentials.tls());
@@ -60,13 +62,18 @@ public final class ServiceChannels implements AutoCloseable {
    *
    * @throws io.grpc.StatusRuntimeException UNAVAILABLE if the topology has no such node, or it has no service port
    */
-  public synchronized Channel to(int nodeId) {
+  public Channel to(int nodeId) {
+    return to(nodeId, 0);
+  }
+
+  /** The same for connection 0. Any other number is a further connection, for calls beyond what one carries. */
+  public synchronized Channel to(int nodeId, int connection) {
     NodeInfo node = topology.node(nodeId);
     if (node == null || node.profile().servicePort() == 0) {
       throw Status.UNAVAILABLE.withDescription("node " + nodeId + " is not a WAL or storage server")
           .asRuntimeException();
     }
-    return channels.get(nodeId, node);
+    return channels.get(new Key(nodeId, connection), node);
   }
 
   /** A change also names a node that has restarted. Its host name may have a new address, which the old channel does not know. */

@@ -29,7 +29,7 @@ public final class ServiceServer implements AutoCloseable {
   public static final byte STREAM_MARKER = (byte) 0xA5;
   /** A fixed flow-control window avoids a measuring ping after each message. */
   static final int WINDOW_BYTES = 4 << 20;
-  private static final int MAX_CALLS_PER_CONNECTION = 64;
+  public static final int MAX_CALLS_PER_CONNECTION = 64;
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
   private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // The storage engine takes raw arrays; these records are never compared.
 public interface TableReads extends AutoCloseable {
+  /** Many more reads may run at once if their limits ask for at most these bytes, and these of one value. */
+  int SMALL_READ_BYTES = 64 << 10;
+  int SMALL_READ_VALUE_BYTES = 256 << 10;
+
   int MAX_HOT_SET_BYTES = 256 << 10;
 
   /** Opens tables without blocking. */

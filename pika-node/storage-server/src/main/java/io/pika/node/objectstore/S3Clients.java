@@ -28,8 +28,8 @@ final class S3Clients {
   static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(10);
-  /** Enough for all upload and read threads. */
-  private static final int MAX_CONNECTIONS = 256;
+  /** Enough for all upload, read and prefetch threads. Connections open on demand. */
+  private static final int MAX_CONNECTIONS = 1024;
 
   private S3Clients() {}
 

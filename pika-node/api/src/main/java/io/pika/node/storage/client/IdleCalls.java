@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class IdleCalls {
   /** For all tables together, since an idle call takes one of its connection's places. */
-  private static final int MAX_PER_SERVER = 16;
+  private static final int MAX_PER_SERVER = 64;
 
   private record Idle(int table, int node, ReadCall call) {}
 

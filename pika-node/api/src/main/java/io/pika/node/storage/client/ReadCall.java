@@ -53,6 +53,7 @@ final class ReadCall extends ClientCall.Listener<ReadReply> {
 
   private final ClientCall<ReadRequest, ReadReply> call;
   private final Use use;
+  private final Runnable whenClosed;
   /** Flow control bounds it. */
   private final Queue<ReadReply> replies = new ConcurrentLinkedQueue<>();
   private final Semaphore changed = new Semaphore(0);
@@ -62,17 +63,18 @@ final class ReadCall extends ClientCall.Listener<ReadReply> {
   private ByteBuffer received = ByteBuffer.allocate(0);
   private @Nullable ReadEnd end;
 
-  private ReadCall(ClientCall<ReadRequest, ReadReply> call, Use use) {
+  private ReadCall(ClientCall<ReadRequest, ReadReply> call, Use use, Runnable whenClosed) {
     this.call = call;
+    this.whenClosed = whenClosed;
     this.use = use;
   }
 
   /** Does not wait for the server. */
-  static ReadCall start(Channel server, Use use) {
+  static ReadCall start(Channel server, Use use, Runnable whenClosed) {
     // The listener only queues, so it runs on the transport's thread.
     ReadCall started = new ReadCall(
         server.newCall(StorageReadsGrpc.getReadMethod(), CallOptions.DEFAULT.withExecutor(Runnable::run)),
-        use);
+        use, whenClosed);
     started.call.start(started, new Metadata());
     started.call.request(PREFETCHED_REPLIES);
     return started;
@@ -225,6 +227,7 @@ final class ReadCall extends ClientCall.Listener<ReadReply> {
   @Override
   public void onClose(Status status, Metadata trailers) {
     closed = status;
+    whenClosed.run();
     changed.release();
   }
 }

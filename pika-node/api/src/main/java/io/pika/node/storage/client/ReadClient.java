@@ -30,7 +30,7 @@ public final class ReadClient implements TableReads.Source {
   private static final Duration WARM_UP_TIMEOUT = Duration.ofSeconds(1);
 
   private final Topology topology;
-  private final ServiceChannels channels;
+  private final ReadConnections connections;
   private final Duration timeout;
   private final TimeoutClock clock;
   private final OpenReads open;
@@ -58,7 +58,7 @@ public final class ReadClient implements TableReads.Source {
     this.clock = clock;
     this.open = new OpenReads(topology);
     this.topology = topology;
-    this.channels = channels;
+    this.connections = new ReadConnections(channels);
     this.timeout = timeout;
   }
 
@@ -70,7 +70,7 @@ public final class ReadClient implements TableReads.Source {
   }
 
   private ReadRouter router(int table) {
-    return new ReadRouter(topology, channels, idle, memory, table, timeout, clock);
+    return new ReadRouter(topology, connections, idle, memory, table, timeout, clock);
   }
 
   /** Reads a few megabytes of whole records that the WAL has trimmed, from a record boundary on. */

@@ -14,8 +14,8 @@ import io.pika.core.rpc.ReadsProto.ReadHeader;
 import io.pika.core.rpc.StorageReadsGrpc;
 import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
-import io.pika.node.service.ServiceChannels;
 import io.pika.node.storage.StorageException;
+import io.pika.node.storage.TableReads;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -31,8 +31,9 @@ import java.util.function.IntConsumer;
 
 /** Chooses the storage server for each read of a table, and fails over to the others. Thread-safe. */
 final class ReadRouter implements AutoCloseable {
-  /** Half of a connection's calls: WAL appends share the connection and must not queue behind reads. */
-  private static final int MAX_CALLS = 32;
+  /** These bound the memory of a table's replies. Small reads are many, because each may wait for the object store. */
+  private static final int MAX_LARGE_READS = 32;
+  private static final int MAX_SMALL_READS = 256;
   private static final Duration SILENCE = Duration.ofMillis(1500);
   private static final Duration MAX_MEMORY_WAIT = Duration.ofSeconds(30);
   private static final Backoff RETRY_MS = new Backoff(10, 500);
@@ -41,22 +42,23 @@ final class ReadRouter implements AutoCloseable {
   private record Ranking(long version, List<Integer> servers) {}
 
   private final Topology topology;
-  private final ServiceChannels channels;
+  private final ReadConnections connections;
   private final IdleCalls idle;
   private final ReplyMemory memory;
   private final int table;
   private final Duration timeout;
   private final TimeoutClock clock;
-  private final Semaphore calls = new Semaphore(MAX_CALLS, true);
+  private final Semaphore largeReads = new Semaphore(MAX_LARGE_READS, true);
+  private final Semaphore smallReads = new Semaphore(MAX_SMALL_READS, true);
   private final Set<Integer> suspects = ConcurrentHashMap.newKeySet();
   private final Map<Integer, Ranking> rankings = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
-  ReadRouter(Topology topology, ServiceChannels channels, IdleCalls idle, ReplyMemory memory, int table,
+  ReadRouter(Topology topology, ReadConnections connections, IdleCalls idle, ReplyMemory memory, int table,
       Duration timeout, TimeoutClock clock) {
     this.clock = clock;
     this.topology = topology;
-    this.channels = channels;
+    this.connections = connections;
     this.idle = idle;
     this.memory = memory;
     this.table = table;
@@ -101,6 +103,7 @@ final class ReadRouter implements AutoCloseable {
 
   ReadCall.Result read(ReadHeader header, List<byte[]> keys) throws StorageException {
     long started = clock.nanos();
+    Semaphore calls = isSmall(header) ? smallReads : largeReads;
     try {
       if (!calls.tryAcquire(clock.extend(timeout).toNanos() / 2, TimeUnit.NANOSECONDS)) {
         throw StorageException.unavailable("too many reads are waiting for the storage servers");
@@ -114,6 +117,12 @@ final class ReadRouter implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw StorageException.unavailable("the read was interrupted");
     }
+  }
+
+  /** The caller of a batched read has reserved its memory, and must not queue behind downloads. */
+  private static boolean isSmall(ReadHeader header) {
+    return header.getOnlyReady() || (header.getEnoughBytes() <= TableReads.SMALL_READ_BYTES
+        && header.getMaxValueBytes() <= TableReads.SMALL_READ_VALUE_BYTES);
   }
 
   /** A server that has not heard of a recovery may have indexed records that the WAL has lost, and must not answer. */
@@ -182,13 +191,13 @@ final class ReadRouter implements AutoCloseable {
       Duration silence = clock.extend(SILENCE);
       ReadCall reused = idle.take(table, node);
       ReadCall.Result result = (reused == null
-          ? ReadCall.start(channels.to(node), ReadCall.Use.ONCE)
+          ? connections.start(node, ReadCall.Use.ONCE)
           : reused)
           .run(header, keys, new ReadCall.Timeouts(stall.compareTo(silence) < 0 ? stall : silence, stall),
               reserve);
       // A call ends with its server's process, so one that is opened now never reaches an older release.
       if (result.end().getReusable()) {
-        keep(node, reused == null ? ReadCall.start(channels.to(node), ReadCall.Use.REPEATED) : reused);
+        keep(node, reused == null ? connections.start(node, ReadCall.Use.REPEATED) : reused);
       }
       return result;
     } catch (StatusRuntimeException e) {
@@ -216,7 +225,7 @@ final class ReadRouter implements AutoCloseable {
   /** Makes a short call that may be lost. Empty if it failed. */
   <T> Optional<T> tryCall(int node, Function<StorageReadsGrpc.StorageReadsBlockingStub, T> call) {
     try {
-      T reply = call.apply(StorageReadsGrpc.newBlockingStub(channels.to(node))
+      T reply = call.apply(StorageReadsGrpc.newBlockingStub(connections.shared(node))
           .withDeadlineAfter(clock.extend(SILENCE).toMillis(), TimeUnit.MILLISECONDS));
       noteAnswer(node, true);
       return Optional.of(reply);

@@ -27,6 +27,11 @@ public final class LongValueMemory {
     this.account = account;
   }
 
+  /** Identifies the tenant. */
+  public int account() {
+    return account;
+  }
+
   /** The longest value that may be read without {@link #await}. */
   public int unreservedBytes() {
     return memory == null ? Integer.MAX_VALUE : UNRESERVED_BYTES;

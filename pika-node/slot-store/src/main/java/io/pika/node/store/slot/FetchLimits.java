@@ -1,22 +1,25 @@
 package io.pika.node.store.slot;
 
+import io.pika.node.fairness.FairPermits;
+import io.pika.node.storage.TableReads;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Bounds the memory and the concurrent engine calls of all {@link Fetcher}s of a store. Thread-safe. */
 public final class FetchLimits {
   private static final int MAX_CALLS = 64;
-  /** Of those, so many are kept for the first fetch of a command, which is all that a GET needs. */
-  private static final int FIRST_CALLS = 16;
+  /** Between these bounds, the replies of small calls may take half as much memory as the fetched data. */
+  private static final int MIN_SMALL_CALLS = 32;
+  private static final int MAX_SMALL_CALLS = 512;
   /** A command that holds no more may use the last sixteenth of the memory. */
   private static final long SMALL_BYTES = 32 << 10;
 
   private final long maxBytes;
   private final Duration timeout;
   private final AtomicLong bytes = new AtomicLong();
-  private final Semaphore calls = new Semaphore(MAX_CALLS - FIRST_CALLS, true);
-  private final Semaphore firstCalls = new Semaphore(FIRST_CALLS, true);
+  private final FairPermits<Integer> calls = new FairPermits<>(MAX_CALLS);
+  private final FairPermits<Integer> smallCalls;
+  private final FairPermits<Integer> prefetchBytes;
 
   FetchLimits() {
     this(Runtime.getRuntime().maxMemory() / 4, Duration.ofSeconds(30));
@@ -25,6 +28,9 @@ public final class FetchLimits {
   FetchLimits(long maxBytes, Duration timeout) {
     this.maxBytes = maxBytes;
     this.timeout = timeout;
+    this.smallCalls = new FairPermits<>(
+        Math.clamp(maxBytes / 2 / TableReads.SMALL_READ_VALUE_BYTES, MIN_SMALL_CALLS, MAX_SMALL_CALLS));
+    this.prefetchBytes = new FairPermits<>(maxBytes);
   }
 
   public long usedBytes() {
@@ -40,13 +46,19 @@ public final class FetchLimits {
     return timeout;
   }
 
-  Semaphore calls() {
+  /** By account, for calls whose replies may take megabytes. */
+  FairPermits<Integer> calls() {
     return calls;
   }
 
-  /** The permits for the read that a command first stopped at. It does not queue behind the read-ahead of large commands. */
-  Semaphore firstCalls() {
-    return calls.availablePermits() > firstCalls.availablePermits() ? calls : firstCalls;
+  /** For the read that a command has stopped at, while the others are taken: it then asks for little, so that many can wait at once. */
+  FairPermits<Integer> smallCalls() {
+    return smallCalls;
+  }
+
+  /** By account, for the largest possible replies of the batched prefetches that are under way. Most are far smaller. */
+  public FairPermits<Integer> prefetchBytes() {
+    return prefetchBytes;
   }
 
   /** The last quarter is kept for reads that a command has stopped at. */

@@ -1,6 +1,8 @@
 package io.pika.node.store.slot;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.node.fairness.FairPermits;
+import io.pika.node.storage.TableReads;
 import io.pika.node.store.api.KeyRange;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.engine.EngineIterator;
@@ -22,8 +24,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +38,7 @@ public final class Fetcher implements AutoCloseable {
   private static final int PARALLEL_CALLS = 16;
   private static final int KEYS_PER_CALL = 1024;
   private static final int BYTES_PER_CALL = 1 << 20;
+  private static final int SMALL_VALUE_BYTES = TableReads.SMALL_READ_VALUE_BYTES - TableReads.SMALL_READ_BYTES;
   /** Above this size, only what the first command needs is fetched. */
   private static final long LARGE_BYTES = 8 << 20;
   private static final long MIN_RANGE_BYTES = 8 << 10;
@@ -78,9 +79,31 @@ public final class Fetcher implements AutoCloseable {
     }
   }
 
+  /** What one request may return. The first value has its own limit, because memory may have been reserved for it. */
+  private record Size(int enoughBytes, int firstValueBytes, int valueBytes) {
+    static final Size SMALL = new Size(TableReads.SMALL_READ_BYTES, SMALL_VALUE_BYTES, SMALL_VALUE_BYTES);
+  }
+
   private interface Call {
     /** Throws a {@link LongValueException} if the first value is longer than allowed, and otherwise stops before such a value. */
-    void run(int maxValueBytes);
+    void run(Size size);
+
+    /** Whether it can do with {@link Size#SMALL}. */
+    default boolean mayBeSmall() {
+      return true;
+    }
+  }
+
+  private record LongRange(Call range) implements Call {
+    @Override
+    public void run(Size size) {
+      range.run(size);
+    }
+
+    @Override
+    public boolean mayBeSmall() {
+      return false;
+    }
   }
 
   /** Keys of one slot. It fetches only their heads unless one of them needs its value: a second request would cost more. */
@@ -103,8 +126,8 @@ public final class Fetcher implements AutoCloseable {
     }
 
     @Override
-    public void run(int maxValueBytes) {
-      fetchKeys(source, rows, keys.stream().map(Bytes::array).toList(), maxValueBytes);
+    public void run(Size size) {
+      fetchKeys(source, rows, keys.stream().map(Bytes::array).toList(), size);
     }
   }
 
@@ -190,7 +213,8 @@ public final class Fetcher implements AutoCloseable {
       long enough = minBytes + (MIN_RANGE_BYTES << doublings);
       long wanted = calls.isEmpty() ? withPagedGrowth(source, span, start, enough) : enough;
       FetchedRows rows = rows(source);
-      calls.add(max -> rows.fetchRange(span, () -> readRange(source, span, enough, wanted, max)));
+      Call range = size -> rows.fetchRange(span, () -> readRange(source, span, enough, wanted, size));
+      calls.add(wanted <= TableReads.SMALL_READ_BYTES ? range : new LongRange(range));
     }
   }
 
@@ -249,24 +273,36 @@ public final class Fetcher implements AutoCloseable {
   }
 
   private void callFirst() {
-    int maxValueBytes = longValues.unreservedBytes();
-    while (true) {
+    Call first = calls.getFirst();
+    for (int valueBytes = 0;;) {
       try {
-        call(calls.getFirst(), fetches == 1 ? limits.firstCalls() : limits.calls(), maxValueBytes);
+        if (valueBytes > 0 || !first.mayBeSmall()) {
+          call(first, limits.calls(), fullSize(valueBytes));
+        } else if (remainingNanos() > 0 && limits.calls().tryAcquire(longValues.account(), 1)) {
+          runAndRelease(first, limits.calls(), fullSize(0));
+        } else {
+          call(first, limits.smallCalls(), Size.SMALL);
+        }
         return;
       } catch (LongValueException longer) {
-        maxValueBytes = longer.valueBytes();
-        if (!longValues.await(maxValueBytes, Duration.ofNanos(remainingNanos()))) {
+        valueBytes = longer.valueBytes();
+        if (valueBytes > longValues.unreservedBytes()
+            && !longValues.await(valueBytes, Duration.ofNanos(remainingNanos()))) {
           throw error("the tenant's other commands hold too much memory; try again");
         }
       }
     }
   }
 
+  private Size fullSize(int firstValueBytes) {
+    int unreserved = longValues.unreservedBytes();
+    return new Size(BYTES_PER_CALL, Math.max(firstValueBytes, unreserved), unreserved);
+  }
+
   private void fetchPredicted(Queue<Call> predicted) {
     try {
       for (Call next = predicted.poll(); next != null && hasRoom(); next = predicted.poll()) {
-        call(next, limits.calls(), longValues.unreservedBytes());
+        call(next, limits.calls(), fullSize(0));
       }
     } catch (StoreException | LongValueException e) {
       LOG.debug("Read-ahead stops: {}", e.getMessage());
@@ -278,19 +314,23 @@ public final class Fetcher implements AutoCloseable {
     return bytes.get() < stopAtBytes && limits.hasRoomForPredictions();
   }
 
-  private void call(Call call, Semaphore permits, int maxValueBytes) {
+  private void call(Call call, FairPermits<Integer> permits, Size size) {
     try {
-      if (remainingNanos() <= 0 || !permits.tryAcquire(remainingNanos(), TimeUnit.NANOSECONDS)) {
+      if (remainingNanos() <= 0 || !permits.acquire(longValues.account(), remainingNanos())) {
         throw error("the command's data did not arrive within " + limits.timeout().toSeconds() + " s");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw error("the node is stopping");
     }
+    runAndRelease(call, permits, size);
+  }
+
+  private void runAndRelease(Call call, FairPermits<Integer> permits, Size size) {
     try {
-      call.run(maxValueBytes);
+      call.run(size);
     } finally {
-      permits.release();
+      permits.release(longValues.account(), 1);
     }
   }
 
@@ -298,23 +338,24 @@ public final class Fetcher implements AutoCloseable {
     return deadlineNanos - System.nanoTime();
   }
 
-  private void fetchKeys(Source source, FetchedRows rows, List<byte[]> keys, int maxValueBytes) {
-    int done = rows.fetchKeys(keys, () -> readKeys(source, keys, maxValueBytes));
+  private void fetchKeys(Source source, FetchedRows rows, List<byte[]> keys, Size size) {
+    int done = rows.fetchKeys(keys, () -> readKeys(source, keys, size.enoughBytes, size.firstValueBytes));
     try {
       while (done < keys.size() && hasRoom() && remainingNanos() > 0) {
         List<byte[]> rest = keys.subList(done, keys.size());
-        done += rows.fetchKeys(rest, () -> readKeys(source, rest, longValues.unreservedBytes()));
+        done += rows.fetchKeys(rest, () -> readKeys(source, rest, size.enoughBytes, size.valueBytes));
       }
     } catch (LongValueException _) {
       // The next attempt stops at that key, and reserves its value.
     }
   }
 
-  private List<byte @Nullable []> readKeys(Source source, List<byte[]> keys, int maxValueBytes) {
+  private List<byte @Nullable []> readKeys(Source source, List<byte[]> keys, int enoughBytes,
+      int maxValueBytes) {
     List<byte[]> prefixed = keys.stream().map(key -> Layout.key(source.slot.prefix(), key)).toList();
     List<byte @Nullable []> values = source.isWhole()
-        ? engine.fetch(prefixed, BYTES_PER_CALL, maxValueBytes)
-        : engine.fetchHeads(prefixed, BYTES_PER_CALL);
+        ? engine.fetch(prefixed, enoughBytes, maxValueBytes)
+        : engine.fetchHeads(prefixed, enoughBytes);
 
     int kept = 0;
     while (kept < values.size() && (kept == 0 || limits.hasRoomForPredictions())
@@ -327,14 +368,13 @@ public final class Fetcher implements AutoCloseable {
     return values.subList(0, kept);
   }
 
-  private FetchedRows.Page readRange(Source source, Span span, long enoughBytes, long wantedBytes,
-      int maxValueBytes) {
+  private FetchedRows.Page readRange(Source source, Span span, long enoughBytes, long wantedBytes, Size size) {
     NavigableMap<byte[], byte[]> rows = new TreeMap<>(Layout.ORDER);
     long read = 0;
     try (EngineIterator iterator = engine.iterate(source.slot.prefix(), span.from(), span.to())) {
       for (span.seekFirst(iterator); iterator.valid(); span.step(iterator)) {
         byte[] key = iterator.key();
-        int unreserved = rows.isEmpty() ? maxValueBytes : longValues.unreservedBytes();
+        int unreserved = rows.isEmpty() ? size.firstValueBytes : size.valueBytes;
         if (source.maxValueBytes > unreserved && iterator.valueLength() > unreserved) {
           if (rows.isEmpty()) {
             throw new LongValueException(iterator.valueLength());

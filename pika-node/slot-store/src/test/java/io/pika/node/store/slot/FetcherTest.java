@@ -151,13 +151,38 @@ class FetcherTest {
     for (long held = 1 << 20; limits.reserve(held, 1);) {
       limits.reserve(held, 4096);
     }
-    limits.calls().drainPermits();
+    assertThat(limits.calls().tryAcquire(1, 64)).isTrue();
 
     try (Fetcher fetcher = new Fetcher(engine, limits)) {
       KeyReader reader = new NonBlockingReader(engine, slot, fetcher);
       assertThatThrownBy(() -> reader.get(stored(KEYS))).isInstanceOf(CacheMissException.class);
       fetcher.fetch();
       assertThat(reader.get(stored(KEYS))).isNull();
+    }
+  }
+
+  @Test
+  void aTenantWithoutFullCallsFetchesShortValuesAndWaitsForLongOnes() throws Exception {
+    flushRandomWrites();
+    try (EngineBatch batch = engine.newBatch()) {
+      batch.put(stored(1), new byte[100_000]);
+      batch.put(stored(2), new byte[500_000]);
+      batch.commit();
+    }
+    FetchLimits limits = slots.fetchLimits();
+    assertThat(limits.calls().tryAcquire(0, 32)).isTrue();
+    try (Fetcher fetcher = new Fetcher(engine, limits)) {
+      KeyReader reader = new NonBlockingReader(engine, slot, fetcher);
+      assertThatThrownBy(() -> reader.get(stored(1))).isInstanceOf(CacheMissException.class);
+      fetcher.fetch();
+      assertThat(reader.get(stored(1))).hasSize(100_000);
+
+      assertThatThrownBy(() -> reader.get(stored(2))).isInstanceOf(CacheMissException.class);
+      Thread fetching = Thread.startVirtualThread(fetcher::fetch);
+      await().until(() -> fetching.getState() == Thread.State.TIMED_WAITING);
+      limits.calls().release(0, 1);
+      fetching.join();
+      assertThat(reader.get(stored(2))).hasSize(500_000);
     }
   }
 

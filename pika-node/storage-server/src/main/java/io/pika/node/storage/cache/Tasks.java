@@ -2,6 +2,7 @@ package io.pika.node.storage.cache;
 
 import static java.util.Objects.requireNonNull;
 
+import io.pika.node.fairness.FairExecutor;
 import io.pika.node.storage.StorageException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -11,7 +12,7 @@ final class Tasks {
   private Tasks() {}
 
   static <T> T await(Future<T> task) throws StorageException {
-    try {
+    try (FairExecutor.Wait _ = task.isDone() ? FairExecutor.Wait.NONE : FairExecutor.beginWait(0)) {
       return task.get();
     } catch (ExecutionException e) {
       throw StorageException.from(requireNonNull(e.getCause()));

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.core.rpc.TieringStatus;
+import io.pika.node.fairness.FairExecutor;
 import io.pika.node.objectstore.GuardedObjectStore;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.storage.ObjectStoreException;
@@ -11,13 +12,16 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts requests, errors and bytes, and signals failures to the probe. */
+/** Counts requests, errors and bytes, signals failures to the probe, and lets other reads run while one waits for the store. */
 final class MeteredObjectStore implements ObjectStore, GuardedObjectStore.Observer, MeterBinder {
   private record Operation(String name, LongAdder requests, LongAdder errors, LongAdder bytes) {
     Operation(String name) {
       this(name, new LongAdder(), new LongAdder(), new LongAdder());
     }
   }
+
+  /** The S3 client collects a response and copies it, and the reader decodes it. */
+  private static final long COPIES = 3;
 
   private final ObjectStore store;
   private final Runnable onFailure;
@@ -50,20 +54,36 @@ final class MeteredObjectStore implements ObjectStore, GuardedObjectStore.Observ
 
   @Override
   public byte[] get(String key, long offset, int length) throws ObjectStoreException {
-    gets.requests().increment();
+    try (FairExecutor.Wait _ = beginWait(COPIES * length)) {
+      gets.requests().increment();
+      try {
+        byte[] range = store.get(key, offset, length);
+        gets.bytes().add(range.length);
+        return range;
+      } catch (ObjectStoreException e) {
+        throw failed(gets, e);
+      }
+    }
+  }
+
+  private static FairExecutor.Wait beginWait(long bytes) throws ObjectStoreException {
     try {
-      byte[] range = store.get(key, offset, length);
-      gets.bytes().add(range.length);
-      return range;
-    } catch (ObjectStoreException e) {
-      throw failed(gets, e);
+      FairExecutor.Wait wait = FairExecutor.beginWait(bytes);
+      if (wait == null) {
+        throw new ObjectStoreException(ObjectStoreException.Kind.UNAVAILABLE,
+            "too many large downloads are running; try again");
+      }
+      return wait;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ObjectStoreException(ObjectStoreException.Kind.UNAVAILABLE, "the read was interrupted");
     }
   }
 
   @Override
   public List<String> list(String prefix) throws ObjectStoreException {
     lists.requests().increment();
-    try {
+    try (FairExecutor.Wait _ = beginWait(0)) {
       return store.list(prefix);
     } catch (ObjectStoreException e) {
       throw failed(lists, e);
@@ -73,7 +93,7 @@ final class MeteredObjectStore implements ObjectStore, GuardedObjectStore.Observ
   @Override
   public List<String> list(String prefix, String after, int limit) throws ObjectStoreException {
     lists.requests().increment();
-    try {
+    try (FairExecutor.Wait _ = beginWait(0)) {
       return store.list(prefix, after, limit);
     } catch (ObjectStoreException e) {
       throw failed(lists, e);

@@ -1,5 +1,10 @@
 package io.pika.node.storage.server;
 
+import io.pika.node.fairness.FairExecutor;
+import io.pika.node.fairness.FairPermits;
+import io.pika.node.fairness.Share;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
@@ -26,6 +31,25 @@ final class Pools {
   static ExecutorService elastic(String name, int maxThreads) {
     return new ThreadPoolExecutor(0, maxThreads, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(),
         Thread.ofPlatform().daemon().name(name + "-", 1).factory(), (task, pool) -> task.run());
+  }
+
+  /** Gives the tenant of the calling task at most half of the free threads. Beyond that, the caller runs the work. */
+  static Executor sharedFairly(Executor pool, int threads) {
+    FairPermits<Optional<Share>> permits = new FairPermits<>(threads);
+    return work -> {
+      Optional<Share> share = Optional.ofNullable(FairExecutor.currentShare());
+      if (!permits.tryAcquire(share, 1)) {
+        work.run();
+        return;
+      }
+      pool.execute(() -> {
+        try {
+          work.run();
+        } finally {
+          permits.release(share, 1);
+        }
+      });
+    };
   }
 
   static void stop(ExecutorService pool) {

@@ -59,7 +59,10 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
   private static final Duration SWEEP = Duration.ofSeconds(1);
   /** Reads of intact keys do not clear a report of damage sooner. */
   private static final Duration DAMAGE_REPORT = Duration.ofSeconds(10);
-  private static final int THREADS = 32;
+  /** Reads that wait for the object store do not count. */
+  private static final int MAX_RUNNING = 32;
+  /** The S3 client has a connection for each. */
+  private static final int MAX_WAITING = 512;
   private static final int MAX_QUEUED = 1024;
   private static final int MAX_READY_KEYS = 1024;
   private static final int MAX_READY_BYTES = 1 << 20;
@@ -71,7 +74,8 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
   private final BlockStore blocks;
   private final Topology topology;
   private final ExecutorService threads = Pools.elastic("storage-read", Integer.MAX_VALUE);
-  private final FairExecutor queue = new FairExecutor(threads, THREADS, MAX_QUEUED);
+  private final FairExecutor queue = new FairExecutor(threads, MAX_RUNNING, MAX_QUEUED,
+      Math.min(Runtime.getRuntime().maxMemory() / 8, MAX_WAITING * FairExecutor.MIN_CHARGE_BYTES));
   private final Set<KeepAlive> unanswered = ConcurrentHashMap.newKeySet();
   /** A platform thread, so that busy virtual threads do not make the server look dead. */
   private final ScheduledExecutorService timer = Executors

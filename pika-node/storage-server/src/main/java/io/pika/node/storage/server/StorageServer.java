@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class StorageServer implements Role {
   private static final int MAX_REPORTED_TABLES = 100;
   private static final int MAX_PROBLEMS = 10;
-  private static final int PREFETCH_THREADS = 64;
+  private static final int PREFETCH_THREADS = 128;
 
   /**
    * The settings and dependencies of a storage server.
@@ -128,7 +128,7 @@ public final class StorageServer implements Role {
         () -> FreeSpace.of(options.directory()), new DiskCache.Recovery(source, recovering));
     var context = new StoredTable.Context(options.clusterId(),
         new BlockStore(objects, cache, Math.min(options.cacheBytes(), Runtime.getRuntime().maxMemory() / 6),
-            prefetch, storeFiles).withKeys(options.keys())
+            Pools.sharedFairly(prefetch, PREFETCH_THREADS), storeFiles).withKeys(options.keys())
             .atLevel(() -> options.topology().config().featureLevel())
             .replicaWhile(() -> options.topology().config().role().kind() == RegionRole.Kind.STANDBY),
         new ManifestCache(), admission);
