@@ -3,13 +3,18 @@ package io.pika.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pika.node.engine.task.SlotTask;
+import io.pika.node.fairness.FairPermits;
 import io.pika.node.store.api.StoreException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -77,6 +82,51 @@ class RemotePrefetchTest {
     };
 
     assertThat(slot.pipeline(GETS)).containsExactly("1", "2", "3", "4");
+  }
+
+  @Test
+  void aKeyIsAskedForOnce() {
+    AtomicInteger askedKeys = new AtomicInteger();
+    slot.engine.ready = _ -> askedKeys.incrementAndGet() > 0;
+    assertThat(slot.pipeline(List.of("GET a", "GET b", "GET b", "GET a"))).containsExactly("1", "2", "2", "1");
+    assertThat(askedKeys).hasValue(2);
+    assertThat(slot.engine.roundTrips).hasValue(1);
+  }
+
+  @Test
+  void withoutMemoryTheCommandsFetchTheirKeys() {
+    AtomicInteger askedKeys = new AtomicInteger();
+    slot.engine.ready = _ -> askedKeys.incrementAndGet() > 0;
+    FairPermits<Integer> budget = slot.store.slots().fetchLimits().prefetchBytes();
+    assertThat(budget.tryAcquire(RemoteSlot.TABLE, Runtime.getRuntime().maxMemory() / 8)).isTrue();
+    assertThat(slot.pipeline(GETS)).containsExactly("1", "2", "3", "4");
+    assertThat(askedKeys).hasValue(0);
+  }
+
+  @Test
+  void clientsRunTogetherUpToTheFirstMiss() {
+    assertThat(slot.call("SET cached 5")).isEqualTo("+OK");
+    List<SlotTask> tasks = Stream.concat(Stream.of("GET cached", "GET cached"), GETS.stream())
+        .map(RemoteSlot::request)
+        .map(request -> new SlotTask(RemoteSlot.TABLE, 0, slot.bench.epoch, request,
+            Objects.requireNonNull(slot.jobs.find(request)), new FutureReply(new CompletableFuture<>())))
+        .toList();
+    assertThat(slot.executor.runTogether(tasks)).isEqualTo(2);
+  }
+
+  @Test
+  void anOverdueRequestIsCancelled() {
+    AtomicBoolean cancelled = new AtomicBoolean();
+    slot.executor.limitPrefetchWait(Duration.ofMillis(1));
+    slot.engine.ready = _ -> {
+      while (!Thread.currentThread().isInterrupted()) {
+        LockSupport.park();
+      }
+      cancelled.set(true);
+      return false;
+    };
+    assertThat(slot.pipeline(GETS)).containsExactly("1", "2", "3", "4");
+    await().untilTrue(cancelled);
   }
 
   @Test

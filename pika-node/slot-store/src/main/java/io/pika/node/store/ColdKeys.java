@@ -1,5 +1,7 @@
 package io.pika.node.store;
 
+import io.pika.core.bytes.Bytes;
+import io.pika.node.fairness.FairPermits;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.cache.RowCache;
 import io.pika.node.store.cache.RowCacheSegment;
@@ -11,6 +13,7 @@ import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.slot.SlotState;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -84,6 +87,21 @@ public final class ColdKeys {
     return keys.getFirst().slot.table();
   }
 
+  /** Charges an account for the replies of a remote {@link #read}. Never blocks. Returns what ends the charge, or null if there is no room. */
+  public @Nullable Runnable tryReserve(int account) {
+    FairPermits<Integer> budget = store.slots().fetchLimits().prefetchBytes();
+    long bytes = maxRemoteBytes();
+    return budget.tryAcquire(account, bytes) ? () -> budget.release(account, bytes) : null;
+  }
+
+  /** Of one round of requests. Each slot's reply may exceed its part by one value. */
+  private long maxRemoteBytes() {
+    long values = keys.stream().mapToLong(key -> 1L + key.names.size()).sum();
+    long slots = keys.stream().map(Key::slot).distinct().count();
+    return Math.min(values * RowCacheSegment.MOST_ENTRY_BYTES,
+        MOST_BYTES + slots * RowCacheSegment.MOST_ENTRY_BYTES);
+  }
+
   /** Whether a single one usually takes that long. */
   static boolean isSlow(EngineReader engine) {
     return engine.usualReadNanos() >= LONG_NANOS && !(engine instanceof RemoteReader);
@@ -135,7 +153,7 @@ public final class ColdKeys {
     return new Found(wanted, values);
   }
 
-  /** One request for each slot. */
+  /** One request for each slot, which names each key once. */
   private static List<byte @Nullable []> readRemote(RemoteReader remote, List<Key> wanted) {
     List<byte @Nullable []> values = new ArrayList<>(
         Collections.nCopies(wanted.size(), RemoteReader.NOT_READY));
@@ -145,11 +163,16 @@ public final class ColdKeys {
       Executor requests = bySlot.size() == 1 ? Runnable::run : threads;
       bySlot.forEach((slot, places) -> requests.execute(() -> {
         boolean whole = places.stream().anyMatch(at -> wanted.get(at).whole);
+        Map<Bytes, Integer> positions = HashMap.newHashMap(places.size());
+        List<byte[]> distinct = new ArrayList<>(places.size());
+        int[] answers = places.stream()
+            .mapToInt(at -> positions.computeIfAbsent(Bytes.of(wanted.get(at).key.bytes()), key -> {
+              distinct.add(Layout.key(slot.prefix(), key.array()));
+              return distinct.size() - 1;
+            })).toArray();
         try {
-          List<byte @Nullable []> read = remote.fetchReady(
-              places.stream().map(at -> Layout.key(slot.prefix(), wanted.get(at).key.bytes())).toList(),
-              MOST_BYTES / bySlot.size(), whole ? RowCacheSegment.MOST_ENTRY_BYTES : Layout.HEAD_BYTES);
-          IntStream.range(0, places.size()).forEach(i -> values.set(places.get(i), read.get(i)));
+          List<byte @Nullable []> read = remote.fetchReady(distinct, MOST_BYTES / bySlot.size(), whole ? RowCacheSegment.MOST_ENTRY_BYTES : Layout.HEAD_BYTES);
+          IntStream.range(0, places.size()).forEach(i -> values.set(places.get(i), read.get(answers[i])));
         } catch (StoreException _) {
           // Each command fetches its own keys next, and reports the error.
         }

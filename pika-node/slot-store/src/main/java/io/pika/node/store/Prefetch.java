@@ -1,12 +1,15 @@
 package io.pika.node.store;
 
+import io.pika.node.store.cache.RowCacheSegment;
 import io.pika.node.store.engine.RemoteReader;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.slot.LookAhead;
 import io.pika.node.store.slot.SlotState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,22 +97,24 @@ public final class Prefetch {
         || !(store.engine() instanceof RemoteReader remote)) {
       return null;
     }
-    ColdKeys found = new ColdKeys(store);
+    // The cold lookups are in no order.
+    Map<Integer, ColdKeys> byTable = new HashMap<>();
     for (Lookup lookup : cold) {
-      if (found.size() > 0 && found.table() != lookup.slot.table()) {
-        if (found.size() >= MIN_REMOTE_KEYS) {
-          break;
-        }
-        found = new ColdKeys(store);
-      }
+      ColdKeys found = byTable.computeIfAbsent(lookup.slot.table(), _ -> new ColdKeys(store));
       byte[] key = lookup.key.bytes();
       if (found.size() < MAX_REMOTE_KEYS && !(key[0] == Layout.ELEMENT && lookup.slot.ranges().knows(key))
           && remote.needsRequest(Layout.key(lookup.slot.prefix(), key),
-              lookup.isRead ? Integer.MAX_VALUE : Layout.HEAD_BYTES)) {
+              lookup.isRead ? RowCacheSegment.MOST_ENTRY_BYTES : Layout.HEAD_BYTES)) {
         found.add(lookup.slot, lookup.key, lookup.isRead, lookup.elements);
       }
     }
-    return found.size() >= MIN_REMOTE_KEYS ? found : null;
+    for (Lookup lookup : lookups) {
+      ColdKeys found = byTable.get(lookup.slot.table());
+      if (found != null && found.size() >= MIN_REMOTE_KEYS) {
+        return found;
+      }
+    }
+    return null;
   }
 
   private void touch() {

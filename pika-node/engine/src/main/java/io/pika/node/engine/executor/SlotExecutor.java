@@ -370,7 +370,10 @@ public final class SlotExecutor {
     ColdKeys cold = executed.cold();
     if (cold != null) {
       if (home == null) {
-        return RunResult.NOTHING;
+        // Nobody could wait for a prefetch, but the tasks before the first miss can still run together.
+        return cold.areRemote()
+            ? RunResult.all(runTogether(piece.stream().map(SlotTask::waiting).toList()))
+            : RunResult.NOTHING;
       }
       return cold.areRemote() ? prefetch(piece, refused, cold, home) : readAhead(piece, refused, cold, home);
     }
@@ -400,7 +403,7 @@ public final class SlotExecutor {
   /** False: no other thread reads them. See {@link DiskReaders#offer}. */
   public boolean readAhead(ColdKeys cold, Executor home, Runnable then) {
     return cold.areRemote()
-        ? prefetches.offer(cold, home, then)
+        ? prefetches.offer(cold, workers.shareOf(cold.table()), home, then)
         : readers != null && readers.offer(cold, home, then);
   }
 

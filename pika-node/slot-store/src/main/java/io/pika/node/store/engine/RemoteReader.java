@@ -59,7 +59,10 @@ public interface RemoteReader extends EngineReader {
     return fetch(keys, enoughBytes, Integer.MAX_VALUE);
   }
 
-  /** Whether a key is neither cached nor readable in this process, so that it is worth a place in {@link #fetchReady}. Does not block. */
+  /**
+   * Whether a key is neither cached nor readable in this process, so that it is worth a place in {@link #fetchReady}. A value that is known
+   * to be longer than {@code maxBytes} is not. Does not block.
+   */
   default boolean needsRequest(byte[] key, int maxBytes) {
     return false;
   }

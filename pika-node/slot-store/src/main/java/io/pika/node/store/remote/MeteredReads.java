@@ -98,7 +98,8 @@ final class MeteredReads {
     try {
       return call.run();
     } catch (StorageException error) {
-      errors.increment();
+      // A prefetch that was cancelled has not failed.
+      errors.add(Thread.currentThread().isInterrupted() ? 0 : 1);
       throw new StoreException(StoreException.Kind.REMOTE, String.valueOf(error.getMessage()), error);
     } finally {
       requests.increment();

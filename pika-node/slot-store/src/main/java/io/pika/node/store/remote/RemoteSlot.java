@@ -8,6 +8,8 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,10 @@ final class RemoteSlot {
   final MeteredReads storage;
   final ReadAhead readAhead;
   final KeyLoader keyLoader;
+  /** One permit for all slots of the table, held by the probe that follows a batched read. */
+  final Semaphore gapProbes;
+  /** Keys that batched reads have found absent since the last such probe. */
+  final AtomicInteger absentKeys = new AtomicInteger();
 
   private final Set<RemoteSnapshot> snapshots = new HashSet<>();
   private long version;
@@ -38,13 +44,15 @@ final class RemoteSlot {
   /** Ahead of {@link #version} during a flush. Guarded by the cache. */
   private long cacheVersion;
 
-  RemoteSlot(int id, long offset, long index, PageCache cache, MeteredReads storage, KeyLoader keyLoader) {
+  RemoteSlot(int id, long offset, long index, PageCache cache, MeteredReads storage, KeyLoader keyLoader,
+      Semaphore gapProbes) {
     this.id = id;
     this.offset = offset;
     this.index = index;
     this.cache = cache;
     this.storage = storage;
     this.keyLoader = keyLoader;
+    this.gapProbes = gapProbes;
 
     this.readAhead = new ReadAhead(cache.capacityBytes());
   }
@@ -76,10 +84,12 @@ final class RemoteSlot {
     return Page.valueOrHead(storage.getNow(at(), key, Math.max(maxBytes, Page.SHORT_VALUE_BYTES), budget));
   }
 
+  /** Whether the cache has all that a read of up to so many bytes would keep. Of a longer value, that is the head. */
   boolean isCached(byte[] key, int maxBytes) {
     Page page = cache.covering(id, key);
     int row = page == null ? -1 : page.search(key);
-    return page != null && (row < 0 || page.hasValue(row, maxBytes));
+    return page != null
+        && (row < 0 || page.hasValue(row, page.valueLength(row) > maxBytes ? Layout.HEAD_BYTES : maxBytes));
   }
 
   private synchronized TableReads.At at() {

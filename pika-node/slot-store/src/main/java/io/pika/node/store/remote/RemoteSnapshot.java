@@ -158,10 +158,17 @@ final class RemoteSnapshot implements EngineSnapshot, PageSource {
     return values;
   }
 
+  /** A probe may wait for the object store, so a table runs one at a time. The keys that are found absent meanwhile count for the next. */
   private void learnGapsLater(List<byte[]> absent) {
+    slot.absentKeys.addAndGet((int) absent.stream().filter(key -> key[0] == Layout.META).count());
+    if (!slot.gapProbes.tryAcquire()) {
+      return;
+    }
     Thread.ofVirtual().name("learn-gaps").start(() -> {
       try (RemoteSnapshot later = slot.snapshot()) {
-        later.learnGaps(absent.getLast(), (int) absent.stream().filter(key -> key[0] == Layout.META).count());
+        later.learnGaps(absent.getLast(), slot.absentKeys.getAndSet(0));
+      } finally {
+        slot.gapProbes.release();
       }
     });
   }

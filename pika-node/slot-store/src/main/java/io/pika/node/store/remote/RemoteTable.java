@@ -7,6 +7,7 @@ import io.pika.node.store.format.Layout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.Semaphore;
 
 /** The slots of an attached table, with their cache and their connection to the storage servers. Thread-safe. */
 public final class RemoteTable implements AutoCloseable {
@@ -33,10 +34,11 @@ public final class RemoteTable implements AutoCloseable {
     this.summaries = summaries;
     this.slots = new ArrayList<>();
     long keys = summaries.values().stream().mapToLong(SlotSummary::keys).sum();
+    Semaphore gapProbes = new Semaphore(1);
     for (int slot = 0; slot <= toSlot; slot++) {
       SlotSummary summary = summaries.get(slot);
       slots.add(new RemoteSlot(slot, wal.committed(), summary == null ? 0 : summary.newest().index(),
-          cache, storage, new KeyLoader(cache.capacityBytes(), keys)));
+          cache, storage, new KeyLoader(cache.capacityBytes(), keys), gapProbes));
       if (summary == null && slot >= fromSlot) {
         cache.put(slot, Page.empty(Layout.DATA_FROM, Layout.DATA_TO, 0));
       }

@@ -130,6 +130,16 @@ class RemoteEngineTest {
   }
 
   @Test
+  void aValueThatIsKnownToBeTooLongIsNotAskedForAgain() throws Exception {
+    try (Activation node = wakeWith(2000)) {
+      assertThat(node.engine.needsRequest(stored(700), 500)).isTrue();
+      node.engine.fetchHeads(List.of(stored(700)), 1);
+      assertThat(node.engine.needsRequest(stored(700), 500)).isFalse();
+      assertThat(node.engine.needsRequest(stored(700), 5000)).isTrue();
+    }
+  }
+
+  @Test
   void aReplyThatAFlushOvertookIsNotCached() throws Exception {
     try (Activation node = wakeWith(10)) {
       storage.beforeReply.set(() -> {
