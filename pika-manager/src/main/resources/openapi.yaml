@@ -1280,7 +1280,9 @@ components:
         startedAt: {type: string, format: date-time}
         finishedAt: {type: string, format: date-time, description: Time of the last slot's snapshot}
         keys: {type: integer}
-        bytes: {type: integer}
+        bytes: {type: integer, description: "The size of all that it needs, including what it shares with other backups"}
+        copiedBytes: {type: integer, description: The part of bytes that this backup copied}
+        series: {type: string, description: "The directory under backups/data/ with its copies of a serverless table's objects"}
         archivedUntil: {type: string, format: date-time, description: Any time from finishedAt to this one can be restored}
         archivedBytes: {type: integer}
     BackupPolicy:

@@ -59,6 +59,7 @@ export interface Backup {
   finishedAt: string;
   keys: number;
   bytes: number;
+  copiedBytes: number;
   archivedUntil?: string;
 }
 

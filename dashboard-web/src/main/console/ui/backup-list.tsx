@@ -45,6 +45,7 @@ export function BackupList({ table }: { table?: string }) {
           { title: t('type'), width: '5.5rem', wide: true, cell: (backup) => t(`trigger.${backup.trigger}`) },
           { title: t('keyCount'), width: '4rem', right: true, wide: true, cell: (backup) => say.short(backup.keys) },
           { title: t('size'), width: '5rem', right: true, wide: true, cell: (backup) => say.bytes(backup.bytes) },
+          { title: t('backup.copied'), width: '5rem', right: true, wide: true, cell: (backup) => say.bytes(backup.copiedBytes) },
           { title: t('action'), width: '12.5rem', right: true, cell: actions },
         ]} />
       )}</Answer>

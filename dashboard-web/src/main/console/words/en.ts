@@ -35,6 +35,7 @@ export const en = {
   'backup.all': 'All backups in the object store',
   'backup.asNew': 'As a new table',
   'backup.atHint': 'You can also restore to a time from {from} to {to}.',
+  'backup.copied': 'Copied',
   'backup.deleteText': 'Backup {id} of {table} will be deleted permanently.',
   'backup.inPlace': 'In place',
   'backup.inPlaceText': 'Replaces the data of an existing table with the backup of {table} taken at {time}.',

@@ -40,6 +40,7 @@ export const zh: Record<keyof typeof en, string> = {
   'backup.all': '对象存储中的全部备份',
   'backup.asNew': '还原为新表',
   'backup.atHint': '也可以还原到 {from} 至 {to} 之间的任一时间。',
+  'backup.copied': '本次复制',
   'backup.deleteText': '将永久删除表 {table} 的备份 {id}。',
   'backup.inPlace': '原地还原',
   'backup.inPlaceText': '用表 {table} 在 {time} 的备份替换现有表的数据。',

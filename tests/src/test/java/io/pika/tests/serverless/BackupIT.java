@@ -106,6 +106,42 @@ class BackupIT {
   }
 
   @Test
+  void automaticBackupOfAServerlessTableCopiesOnlyTheChanges() throws IOException {
+    done(cluster.api().post("/tables", Map.of("name", "nightly", "serverless", true, "slots", 2)));
+    SampleData data;
+    try (RespConnection client = connect("nightly", "")) {
+      data = SampleData.write(client, "nightly");
+      saveInBackground(client);
+      client.call("SET", "later", "value");
+      saveInBackground(client);
+    }
+    JsonNode first = backups("nightly").getLast();
+    JsonNode second = backups("nightly").getFirst();
+    assertThat(first.get("copiedBytes")).isEqualTo(first.get("bytes"));
+    assertThat(second.get("copiedBytes").asLong()).isBetween(1L, 1000L)
+        .isEqualTo(second.get("bytes").asLong() - first.get("bytes").asLong());
+
+    cluster.dropTable("nightly");
+    done(cluster.api().delete("/backups/" + first.get("id").asString()));
+    done(verify("nightly"));
+    done(restore("nightly", Map.of("name", "morning")));
+    done(cluster.api().delete("/backups/" + second.get("id").asString()));
+    assertThat(s3.keys(BUCKET)).noneMatch(key -> key.contains(second.get("series").asString()));
+    try (RespConnection client = connect("morning", "")) {
+      data.assertIntact(client);
+      assertThat(client.call("GET", "later").text()).isEqualTo("value");
+    }
+  }
+
+  private void saveInBackground(RespConnection client) throws IOException {
+    int before = backups("nightly").size();
+    assertThat(client.call("BGSAVE").text()).isEqualTo("Background saving started");
+    ServerlessCluster.await("the backup is listed", () -> backups("nightly").size() > before);
+    Awaitility.await().atMost(ServerlessCluster.TIMEOUT)
+        .until(() -> client.call("INFO", "persistence").text().contains("rdb_bgsave_in_progress:0"));
+  }
+
+  @Test
   void killDuringBackupAndRestoreLosesNothing() throws Exception {
     SampleData data = createReplicated("crash");
     // Manifests are written after the packs, and packs are read after a slot is marked incomplete.

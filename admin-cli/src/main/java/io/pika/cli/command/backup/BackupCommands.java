@@ -40,7 +40,8 @@ public final class BackupCommands implements Runnable {
   private static final String SOURCE = "Backup ID, or a table's name for its newest backup.";
   private static final List<Column> COLUMNS = List.of(Column.of("id", "id"), Column.of("table", "table"),
       Column.of("trigger", "trigger"),
-      Column.number("keys", "keys"), Column.bytes("size", "bytes"), Column.of("taken", "finishedAt"),
+      Column.number("keys", "keys"), Column.bytes("size", "bytes"), Column.bytes("copied", "copiedBytes"),
+      Column.of("taken", "finishedAt"),
       Column.of("archived until", "archivedUntil"));
   private static final List<Column> POLICY = List.of(
       Column.computed("every", policy -> policy.path("every").asString("never")),
@@ -141,7 +142,7 @@ public final class BackupCommands implements Runnable {
       @Parameters(paramLabel = "BACKUP", description = SOURCE) String backup) throws Exception {
     Stream<Column> details = Stream.of(Column.bytes("archive size", "archivedBytes"),
         Column.of("serverless", "serverless"), Column.of("slots", "slots"),
-        Column.of("cluster", "clusterId"));
+        Column.of("cluster", "clusterId"), Column.of("series", "series"));
     output.screen(surroundings).card(manager.api(surroundings).get(path(backup)),
         Stream.concat(COLUMNS.stream(), details).toList());
     return ExitCode.OK;

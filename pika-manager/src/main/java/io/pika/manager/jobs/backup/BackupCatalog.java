@@ -56,6 +56,11 @@ public record BackupCatalog(BackupNodes nodes) {
         .map(backup -> new Described(backup, answer.getTableDescriptor()));
   }
 
+  /** The part of a backup's size that it did not take over from an earlier one. */
+  public static long copiedBytes(Backup backup) {
+    return backup.getBytes() - backup.getSharedBytes();
+  }
+
   /** The latest time to which a backup can be restored. */
   public static long windowEndMs(Backup backup) {
     return Math.max(backup.getFinishedMs(), backup.getArchive().getUntilMs());

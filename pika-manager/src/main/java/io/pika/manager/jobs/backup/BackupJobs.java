@@ -30,6 +30,8 @@ public final class BackupJobs {
   /** The id under which a restore keeps its temporary objects. */
   static final String SCRATCH = "scratch";
 
+  private static final String VERIFIED_BYTES = "verifiedBytes";
+  private static final long VERIFY_CHECKPOINT_BYTES = 1L << 30;
   private static final Pattern ID = Pattern.compile("\\d{8}-\\d{6}-[0-9a-f]{8}");
   private static final DateTimeFormatter ID_TIME = DateTimeFormatter
       .ofPattern("uuuuMMdd-HHmmss-", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -80,8 +82,20 @@ public final class BackupJobs {
   }
 
   private static void runVerify(TaskContext job) throws InterruptedException {
-    BackupNodes.forJob(job.term()).onAny(BackupNodes.order(job.value(BACKUP)).setVerify(true),
-        BackupNodes.progress(job, "bytes"));
+    BackupNodes.Listener progress = BackupNodes.progress(job, "bytes");
+    BackupNodes.forJob(job.term()).onAny(
+        BackupNodes.order(job.value(BACKUP)).setVerify(true).setVerifiedBytes(verifiedBytes(job)),
+        (node, answer) -> {
+          progress.answered(node, answer);
+          if (answer.getDone() - verifiedBytes(job) >= VERIFY_CHECKPOINT_BYTES) {
+            job.save(Map.of(VERIFIED_BYTES, Long.toString(answer.getDone())));
+          }
+        });
+  }
+
+  private static long verifiedBytes(TaskContext job) {
+    String saved = job.value(VERIFIED_BYTES);
+    return saved.isEmpty() ? 0 : Long.parseLong(saved);
   }
 
   private static void runDelete(TaskContext job) throws InterruptedException {

@@ -196,7 +196,8 @@ public final class BackupNodes {
       synchronized (latest) {
         latest.put(node, answer);
         job.progress(latest.values().stream().mapToLong(BackupAnswer::getDone).sum(),
-            latest.values().stream().mapToLong(BackupAnswer::getTotal).sum(), unit);
+            latest.values().stream().mapToLong(BackupAnswer::getTotal).sum(),
+            answer.getUnit().isEmpty() ? unit : answer.getUnit());
       }
     };
   }

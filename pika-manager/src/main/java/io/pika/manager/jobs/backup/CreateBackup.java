@@ -56,7 +56,8 @@ final class CreateBackup {
     checkQuota(table);
     Backup backup = commit(table, capture(table));
     job.save(Map.of(TaskState.RESULT + "keys", Long.toString(backup.getKeys()), TaskState.RESULT + "bytes",
-        Long.toString(backup.getBytes())));
+        Long.toString(backup.getBytes()), TaskState.RESULT + "copiedBytes",
+        Long.toString(BackupCatalog.copiedBytes(backup))));
     // The previous archive must reach the new image, or the times between them could not be restored.
     Archiver.catchUp(backups, nodes);
     announce(backup);
@@ -84,10 +85,13 @@ final class CreateBackup {
     if (job.value(saved).isEmpty()) {
       Map<Integer, SlotSet> shares = Shares.ofLeaders(table);
       String cut = table.isServerless() ? "" : cut(shares);
+      // A manual backup shares nothing, so that damage to another backup cannot reach it.
+      Capture capture = Capture.newBuilder().setCut(cut)
+          .setIncremental(Trigger.valueOf(job.value(BackupJobs.TRIGGER)) != Trigger.MANUAL).build();
       List<String> manifests = new ArrayList<>();
       nodes
           .onEach(shares,
-              share -> BackupNodes.order(id).setCapture(Capture.newBuilder().setSlots(share).setCut(cut)),
+              share -> BackupNodes.order(id).setCapture(capture.toBuilder().setSlots(share)),
               BackupNodes.progress(job, "keys"))
           .forEach((node, answer) -> manifests.add(BackupNodes.check(node, answer).getManifest()));
       job.save(Map.of(saved, String.join(" ", manifests)));

@@ -39,7 +39,8 @@ final class RestoreBackup {
     Map<Integer, SlotSet> shares = Shares.ofReplicas(job.table());
     nodes.onEach(shares,
         share -> BackupNodes.order(id)
-            .setLoad(Load.newBuilder().setManifest(job.value(MANIFEST)).setSlots(share)),
+            .setLoad(Load.newBuilder().setManifest(job.value(MANIFEST)).setSlots(share)
+                .setScratch(job.value(BackupJobs.SCRATCH))),
         BackupNodes.progress(job, "keys")).forEach(BackupNodes::check);
     // An election during the load may have heard that the replicas are incomplete.
     job.term().orders().forgetAnswers(job.job().subject());

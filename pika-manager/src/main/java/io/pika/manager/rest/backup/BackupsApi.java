@@ -196,8 +196,11 @@ public final class BackupsApi {
         .put("slots", backup.getSlotCount())
         .put("trigger", Views.word(backup.getTrigger())).put("startedAt", Views.time(backup.getStartedMs()))
         .put("finishedAt", Views.time(backup.getFinishedMs())).put("keys", backup.getKeys())
-        .put("bytes", backup.getBytes())
+        .put("bytes", backup.getBytes()).put("copiedBytes", BackupCatalog.copiedBytes(backup))
         .put("archivedBytes", backup.getArchive().getBytes());
+    if (!backup.getSeries().isEmpty()) {
+      json.put("series", backup.getSeries());
+    }
     return backup.getArchive().getUntilMs() == 0
         ? json
         : json.put("archivedUntil", Views.time(backup.getArchive().getUntilMs()));

@@ -3,7 +3,9 @@ package io.pika.node.backup;
 import com.google.protobuf.ByteString;
 import io.pika.core.rpc.BackupProto.Backup;
 import io.pika.core.rpc.BackupProto.Commit;
+import io.pika.core.rpc.BackupProto.Contents;
 import io.pika.core.rpc.BackupProto.DescriptorRef;
+import io.pika.core.rpc.BackupProto.SeriesManifest;
 import io.pika.core.rpc.StorageProto.BlockRef;
 import io.pika.core.rpc.StorageProto.Image;
 import io.pika.core.rpc.StorageProto.Manifest;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -54,12 +57,21 @@ final class BackupImages {
     BackupPrefix prefix = catalog.markPending(commit.getBackup().getId());
     Backup backup = catalog.find(prefix.id()).orElse(null);
     if (backup == null) {
-      Backup combined = combine(commit, prefix);
+      Backup combined = commit.getManifests(0).endsWith(BackupStore.SERIES_MANIFEST)
+          ? checkCopies(commit, prefix)
+          : combine(commit, prefix);
       progress.checkNotCancelled();
       backup = catalog.publish(combined);
     }
     Set<String> unused = new HashSet<>(blocks.listKeys(prefix.image()));
-    unused.removeAll(Images.objects(blocks, blocks.readManifest(backup.getManifest()).getImage()).keySet());
+    Contents contents = BackupStore.seriesManifest(blocks, backup.getManifest()).map(SeriesManifest::getContents)
+        .orElse(null);
+    Series.leaveAll(blocks, prefix.id(), contents);
+    if (contents == null) {
+      unused.removeAll(Images.objects(blocks, blocks.readManifest(backup.getManifest()).getImage()).keySet());
+    } else {
+      unused.removeIf(key -> key.startsWith(ContentsPages.stem(contents)));
+    }
     unused.remove(backup.getManifest());
     unused.remove(backup.getDescriptors(0).getBlock().getObject());
     for (String key : unused) {
@@ -67,6 +79,25 @@ final class BackupImages {
     }
     catalog.discard(prefix.id());
     return backup;
+  }
+
+  private Backup checkCopies(Commit commit, BackupPrefix prefix) throws StorageException {
+    String key = commit.getManifests(0);
+    SeriesManifest copied = blocks.findMessage(Block.BACKUP, key, SeriesManifest.parser())
+        .orElseThrow(() -> missing(key));
+    Contents contents = copied.getContents();
+    new Series(blocks, contents.getSeries()).checkComplete(contents);
+    return entry(commit, prefix).setFinishedMs(copied.getManifest().getTimeMs())
+        .setKeys(Images.keys(copied.getManifest().getSlotsList())).setBytes(contents.getBytes())
+        .setSharedBytes(contents.getSharedBytes()).setSeries(contents.getSeries()).setManifest(key).build();
+  }
+
+  /** Uploads the descriptor. */
+  private Backup.Builder entry(Commit commit, BackupPrefix prefix) throws StorageException {
+    BlockRef descriptor = upload(blocks, Block.BACKUP, commit.getTableDescriptor().asReadOnlyByteBuffer(),
+        prefix.newImageObject("descriptor"));
+    return commit.getBackup().toBuilder().setVersion(1)
+        .addDescriptors(DescriptorRef.newBuilder().setBlock(descriptor));
   }
 
   private Backup combine(Commit commit, BackupPrefix prefix) throws StorageException {
@@ -83,13 +114,10 @@ final class BackupImages {
         throw missing(key);
       }
     }
-    BlockRef descriptor = upload(blocks, Block.BACKUP, commit.getTableDescriptor().asReadOnlyByteBuffer(),
-        prefix.newImageObject("descriptor"));
-    return commit.getBackup().toBuilder().setVersion(1).setFinishedMs(timeMs)
+    return entry(commit, prefix).setFinishedMs(timeMs)
         .setKeys(Images.keys(image.getSlotsList()))
         .setBytes(Images.storedBytes(image))
-        .setManifest(store(image, commit.getBackup().getSlotCount(), prefix))
-        .addDescriptors(DescriptorRef.newBuilder().setBlock(descriptor)).build();
+        .setManifest(store(image, commit.getBackup().getSlotCount(), prefix)).build();
   }
 
   private StorageException missing(String key) {
@@ -110,9 +138,15 @@ final class BackupImages {
     }
   }
 
-  void verify(Backup backup, Progress progress) throws StorageException {
+  /** A backup of a series skips the bytes that an earlier attempt has verified. */
+  void verify(Backup backup, long verifiedBytes, Progress progress) throws StorageException {
     for (DescriptorRef descriptor : backup.getDescriptorsList()) {
       read(descriptor);
+    }
+    Optional<SeriesManifest> copied = BackupStore.seriesManifest(blocks, backup.getManifest());
+    if (copied.isPresent()) {
+      new Series(blocks, backup.getSeries()).verify(copied.get().getContents(), verifiedBytes, progress);
+      return;
     }
     Image image = blocks.readManifest(backup.getManifest()).getImage();
     progress.expect(image.getRawBytes());

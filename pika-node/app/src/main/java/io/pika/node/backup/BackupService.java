@@ -3,8 +3,8 @@ package io.pika.node.backup;
 import io.pika.core.model.Table;
 import io.pika.core.rate.WorkKind;
 import io.pika.core.rpc.BackupProto.Backup;
-import io.pika.core.rpc.BackupProto.BackupAnswer;
 import io.pika.core.rpc.BackupProto.BackupAnswer.State;
+import io.pika.core.rpc.BackupProto.BackupAnswer;
 import io.pika.core.rpc.BackupProto.BackupOrder;
 import io.pika.core.rpc.BackupProto.Capture;
 import io.pika.core.rpc.BackupProto.Cut;
@@ -14,6 +14,7 @@ import io.pika.core.rpc.BackupProto.Replay;
 import io.pika.core.rpc.BackupProto.SlotSet;
 import io.pika.core.rpc.EncryptionProto.Keyring;
 import io.pika.core.rpc.StorageProto.Image;
+import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.core.topology.Topology;
 import io.pika.node.admission.AdmissionController;
 import io.pika.node.encryption.KeySource;
@@ -28,6 +29,7 @@ import io.pika.node.storage.cache.DiskCache;
 import io.pika.node.storage.image.Images;
 import io.pika.node.storage.keys.KeyObjects;
 import io.pika.node.storage.server.HistoryService;
+import io.pika.node.storage.table.StoredTable;
 import io.pika.node.store.Store;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -35,6 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out the manager's backup operations on a node that has an object store. Thread-safe. */
@@ -55,6 +58,8 @@ public final class BackupService implements AutoCloseable {
   private final Topology topology;
   private final AdmissionController admission;
   private final ObjectStore objects;
+  private final InstantSource clock;
+  private final BackupStore store;
   private final BlockStore blocks;
   private final Catalog catalog;
   private final KeyObjects keyObjects;
@@ -63,7 +68,8 @@ public final class BackupService implements AutoCloseable {
   private final @Nullable ClassicTables classic;
   private final @Nullable SnapshotSets snapshots;
   private final @Nullable LogArchiver archiver;
-  private final @Nullable ServerlessTables serverless;
+  private final @Nullable HistoryService history;
+  private final ServerlessTables serverless;
   private final OperationRunner runner = new OperationRunner(this::run);
   private final ScheduledExecutorService timer = Executors
       .newSingleThreadScheduledExecutor(Thread.ofVirtual().name("backup-timer").factory());
@@ -72,15 +78,18 @@ public final class BackupService implements AutoCloseable {
     topology = options.topology();
     admission = options.admission();
     objects = options.objects();
-    blocks = new BlockStore(options.objects(), new DiskCache(options.directory(), 0))
-        .withKeys(options.keys()).atLevel(() -> options.topology().config().featureLevel());
+    clock = options.clock();
+    DiskCache spools = new DiskCache(options.directory(), 0);
+    IntSupplier featureLevel = () -> options.topology().config().featureLevel();
+    store = new BackupStore(options.objects(),
+        view -> new BlockStore(view, spools).withKeys(options.keys()).atLevel(featureLevel));
+    blocks = store.blocks();
     keyObjects = new KeyObjects(options.objects());
     catalog = new Catalog(blocks, options.clusterId());
     images = new BackupImages(blocks, catalog);
     archives = new Archives(blocks, catalog);
-    serverless = options.history() == null
-        ? null
-        : new ServerlessTables(options.history(), blocks, options.clock());
+    history = options.history();
+    serverless = new ServerlessTables(store, catalog, featureLevel, ServerlessTables.CHECKPOINT_BYTES);
     Data data = options.data();
     if (data == null) {
       classic = null;
@@ -120,7 +129,7 @@ public final class BackupService implements AutoCloseable {
           .addBackups(imagesOf(order.getCommit().getBackup().getTable()).commit(order.getCommit(), progress));
       case LIST -> answer.mergeFrom(catalog.list(order.getList().getBefore()).build());
       case DESCRIBE -> answer.mergeFrom(describe(id, order.getDescribe().getAtMs()));
-      case VERIFY -> verify(catalog.require(id), progress);
+      case VERIFY -> verify(catalog.require(id), order.getVerifiedBytes(), progress);
       case DELETE -> catalog.delete(id);
       case LIST_PENDING -> answer.addAllPending(catalog.pending());
       case DISCARD -> catalog.discard(id);
@@ -142,18 +151,18 @@ public final class BackupService implements AutoCloseable {
 
   /** Returns whether the store has the order's marker. */
   private boolean serveMarker(BackupOrder order) throws StorageException {
-    if (!(objects instanceof GuardedObjectStore store)) {
+    if (!(objects instanceof GuardedObjectStore guarded)) {
       throw StorageException.broken("its object store keeps no marker");
     }
     MarkStore mark = order.getMarkStore();
     try {
       if (order.hasFindMarker()) {
-        return store.hasMarker(order.getFindMarker());
+        return guarded.hasMarker(order.getFindMarker());
       }
       if (mark.getUnconditional()) {
-        store.accept(mark.getStoreId());
+        guarded.accept(mark.getStoreId());
       } else {
-        store.mark(mark.getStoreId(), mark.getUsedPrefixesList());
+        guarded.mark(mark.getStoreId(), mark.getUsedPrefixesList());
       }
       return true;
     } catch (ObjectStoreException e) {
@@ -174,13 +183,19 @@ public final class BackupService implements AutoCloseable {
 
   private String capture(String id, Capture capture, Progress progress) throws StorageException {
     Table table = table(capture.getSlots());
+    if (table.isServerless()) {
+      // This does not wake the table.
+      try (StoredTable.Snapshot snapshot = role(history).snapshot(table.id())) {
+        Manifest manifest = snapshot.manifest().toBuilder().setTimeMs(clock.millis()).build();
+        return serverless.capture(new SeriesCapture.Request(id, table, manifest, capture.getIncremental()),
+            progress);
+      }
+    }
     BackupPrefix prefix = new BackupPrefix(id);
     Image image;
-    try (SnapshotSet cut = table.isServerless() ? null : role(snapshots).remove(capture.getCut())) {
+    try (SnapshotSet cut = role(snapshots).remove(capture.getCut())) {
       catalog.markPending(id);
-      image = cut == null
-          ? role(serverless).capture(table, prefix, progress)
-          : role(classic).capture(table.id(), cut, prefix, progress);
+      image = role(classic).capture(table.id(), cut, prefix, progress);
     }
     return imagesOf(table.id()).store(image, table.slots(), prefix);
   }
@@ -193,10 +208,12 @@ public final class BackupService implements AutoCloseable {
             .setTableDescriptor(images.descriptor(backup.get(), atMs)).build();
   }
 
-  private void verify(Backup backup, Progress progress) throws StorageException {
+  private void verify(Backup backup, long verifiedBytes, Progress progress) throws StorageException {
     progress.expect(backup.getArchive().getBytes());
-    images.verify(backup, progress);
-    archives.verify(backup, progress);
+    images.verify(backup, verifiedBytes, progress);
+    if (backup.getSeries().isEmpty()) {
+      archives.verify(backup, progress);
+    }
   }
 
   private BackupAnswer replay(Backup backup, Replay replay, Progress progress) throws StorageException {
@@ -211,11 +228,11 @@ public final class BackupService implements AutoCloseable {
 
   private void load(Load load, Progress progress) throws StorageException {
     Table table = table(load.getSlots());
-    Image image = blocks.readManifest(load.getManifest()).getImage();
+    BackupStore.Source source = store.open(load.getManifest());
     if (table.isServerless()) {
-      role(serverless).load(image, table, progress);
+      role(history).adopt(table.id(), serverless.load(source, table, load.getScratch(), progress));
     } else {
-      role(classic).load(image, load.getSlots(), progress);
+      role(classic).load(source, load.getSlots(), progress);
     }
   }
 

@@ -130,7 +130,7 @@ final class Catalog {
         .toList();
   }
 
-  /** Works on a damaged backup too, since it reads nothing. */
+  /** Works on a damaged backup too, since it reads none of its objects. */
   void delete(String id) throws StorageException {
     try {
       markPending(id);
@@ -145,7 +145,13 @@ final class Catalog {
   /** Removes the marker, and the objects unless the backup has an entry. */
   void discard(String id) throws StorageException {
     if (find(id).isEmpty()) {
-      blocks.deleteAll(blocks.listKeys(new BackupPrefix(id).root()));
+      Series.leaveAll(blocks, id, null);
+      String root = new BackupPrefix(id).root();
+      List<String> page;
+      do {
+        page = blocks.listKeys(root, "", PAGE_SIZE);
+        blocks.deleteAll(page);
+      } while (page.size() == PAGE_SIZE);
     }
     blocks.delete(markers + id);
   }

@@ -12,6 +12,7 @@ import io.pika.node.storage.image.ImageBuilder;
 import io.pika.node.storage.image.ImageCursor;
 import io.pika.node.storage.image.ImageReader;
 import io.pika.node.storage.image.Images;
+import io.pika.node.storage.image.SortedChanges;
 import io.pika.node.store.SlotImage;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.SlotEntry;
@@ -67,24 +68,25 @@ final class ClassicTables {
   }
 
   /** Each slot is durable when it is complete, and a later attempt skips it. */
-  void load(Image image, SlotSet share, Progress progress) throws StorageException {
+  void load(BackupStore.Source source, SlotSet share, Progress progress) throws StorageException {
     Set<Integer> wanted = Set.copyOf(share.getSlotsList());
-    List<SlotCheckpoint> slots = image.getSlotsList().stream().filter(slot -> wanted.contains(slot.getSlot()))
-        .toList();
+    List<SlotCheckpoint> slots = source.manifest().getSlotsList().stream()
+        .filter(slot -> wanted.contains(slot.getSlot())).toList();
     progress.expect(Images.keys(slots));
-    ImageReader reader = new ImageReader(blocks, image);
-    for (SlotCheckpoint slot : slots) {
-      progress.checkNotCancelled();
-      // Only empty and incomplete slots have epoch 0.
-      SlotRebuild rebuild = SlotRebuild.begin(store, share.getTable(), slot.getSlot(),
-          epoch -> epoch == 0 && isCreating(share));
-      if (!isCreating(share)) {
-        throw StorageException.unavailable("the table is not being restored");
-      }
-      if (rebuild == null) {
-        progress.advance(slot.getKeys());
-      } else {
-        fill(rebuild, reader, slot, progress);
+    try (SortedChanges tail = source.tail()) {
+      for (SlotCheckpoint slot : slots) {
+        progress.checkNotCancelled();
+        // Only empty and incomplete slots have epoch 0.
+        SlotRebuild rebuild = SlotRebuild.begin(store, share.getTable(), slot.getSlot(),
+            epoch -> epoch == 0 && isCreating(share));
+        if (!isCreating(share)) {
+          throw StorageException.unavailable("the table is not being restored");
+        }
+        if (rebuild == null) {
+          progress.advance(slot.getKeys());
+        } else {
+          fill(rebuild, source, tail, slot, progress);
+        }
       }
     }
   }
@@ -94,13 +96,14 @@ final class ClassicTables {
     return table != null && table.state() == TableState.CREATING;
   }
 
-  private static void fill(SlotRebuild rebuild, ImageReader reader, SlotCheckpoint slot, Progress progress)
-      throws StorageException {
+  private static void fill(SlotRebuild rebuild, BackupStore.Source source, SortedChanges tail,
+      SlotCheckpoint slot, Progress progress) throws StorageException {
     EntryBatch batch = new EntryBatch();
-    try (ImageCursor cursor = reader.scanSlot(slot.getSlot())) {
+    ImageReader reader = new ImageReader(source.blocks(), source.manifest().getImage());
+    try (ImageCursor cursor = reader.scanSlot(slot.getSlot(), tail)) {
       while (cursor.next()) {
         progress.copied(cursor.key());
-        if (!batch.add(cursor.keyBytes(), cursor.valueBytes())) {
+        if (source.restores().test(cursor.key()) && !batch.add(cursor.keyBytes(), cursor.valueBytes())) {
           rebuild.write(batch.entries);
           batch = new EntryBatch();
         }

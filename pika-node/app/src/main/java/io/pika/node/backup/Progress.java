@@ -11,6 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Progress {
   private final AtomicLong done = new AtomicLong();
   private final AtomicLong total = new AtomicLong();
+  /** Empty for the operation's usual unit. */
+  private volatile String unit = "";
   private volatile boolean cancelled;
   private volatile Runnable checkpoint = () -> {};
 
@@ -22,6 +24,16 @@ final class Progress {
         pacer.checkpoint();
       }
     };
+  }
+
+  void restart(String newUnit) {
+    done.set(0);
+    total.set(0);
+    unit = newUnit;
+  }
+
+  long done() {
+    return done.get();
   }
 
   void expect(long amount) {
@@ -50,6 +62,6 @@ final class Progress {
   }
 
   BackupAnswer addTo(BackupAnswer.Builder answer) {
-    return answer.setDone(done.get()).setTotal(Math.max(answer.getDone(), total.get())).build();
+    return answer.setUnit(unit).setDone(done.get()).setTotal(Math.max(answer.getDone(), total.get())).build();
   }
 }

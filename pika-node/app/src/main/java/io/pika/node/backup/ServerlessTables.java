@@ -1,84 +1,149 @@
 package io.pika.node.backup;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
+import io.pika.core.rpc.BackupProto.ScanCheckpoint;
 import io.pika.core.rpc.StorageProto.Image;
 import io.pika.core.rpc.StorageProto.Manifest;
-import io.pika.core.rpc.StorageProto.SlotCheckpoint;
 import io.pika.node.storage.StorageException;
-import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.format.ObjectName;
-import io.pika.node.storage.history.Deltas;
 import io.pika.node.storage.image.ImageBuilder;
 import io.pika.node.storage.image.ImageCursor;
 import io.pika.node.storage.image.ImageReader;
 import io.pika.node.storage.image.Images;
 import io.pika.node.storage.image.SortedChanges;
-import io.pika.node.storage.server.HistoryService;
-import io.pika.node.storage.table.StoredTable;
-import io.pika.node.store.format.Layout;
-import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/** Copies between backups and the tables that this storage server owns. They share no objects, so each outlives damage to the other. */
+/** Copies between backups and serverless tables. They share no objects, so each outlives damage to the other. Thread-safe. */
 final class ServerlessTables {
-  private final HistoryService history;
-  private final BlockStore blocks;
-  private final InstantSource clock;
+  /** How much work a failure may undo. */
+  static final long CHECKPOINT_BYTES = 1L << 30;
+  /** Each part of a restore becomes a layer. */
+  private static final int MAX_PARTS = 16;
 
-  ServerlessTables(HistoryService history, BlockStore blocks, InstantSource clock) {
-    this.history = history;
-    this.blocks = blocks;
-    this.clock = clock;
+  private interface PartListener {
+    void finished(ScanCheckpoint checkpoint) throws StorageException;
   }
 
-  /** Does not wake the table. */
-  Image capture(Table table, BackupPrefix prefix, Progress progress) throws StorageException {
-    try (StoredTable.Snapshot snapshot = history.snapshot(table.id());
-        SortedChanges tail = new SortedChanges(blocks)) {
-      long timeMs = clock.millis();
-      Manifest source = snapshot.manifest();
-      Deltas.read(blocks, source, source.getImage().getWalEnd(), source.getWalEnd(),
-          (_, records) -> tail.add(records));
-      try (ImageCursor entries = new ImageReader(blocks, source.getImage()).scanAll(tail)) {
-        return copy(table, entries, source.getSlotsList(), prefix::newPack, progress).setTimeMs(timeMs)
-            .build();
-      }
+  /** Where a rewritten image goes. The listener hears of every part but the last. */
+  private record Target(Table table, Supplier<String> packNames, long partBytes, PartListener listener) {}
+
+  private final BackupStore store;
+  private final Catalog catalog;
+  private final IntSupplier featureLevel;
+  private final long checkpointBytes;
+
+  ServerlessTables(BackupStore store, Catalog catalog, IntSupplier featureLevel, long checkpointBytes) {
+    this.store = store;
+    this.catalog = catalog;
+    this.featureLevel = featureLevel;
+    this.checkpointBytes = checkpointBytes;
+  }
+
+  /** Returns the key of the backup's manifest. */
+  String capture(SeriesCapture.Request request, Progress progress) throws StorageException {
+    BackupPrefix prefix = catalog.markPending(request.backup());
+    Optional<String> copied = featureLevel.getAsInt() >= FeatureLevel.LARGE_TABLES
+        ? new SeriesCapture(store, catalog, request, checkpointBytes, progress).run()
+        : Optional.empty();
+    if (copied.isPresent()) {
+      return copied.get();
+    }
+    progress.restart("keys");
+    Table table = request.table();
+    Manifest source = request.manifest();
+    try (SortedChanges tail = new BackupStore.Source(store.blocks(), source, BackupStore::isData).tail();
+        ResumableScan entries = new ResumableScan(new ImageReader(store.blocks(), source.getImage()), tail)) {
+      Image image = rewrite(entries, source, ScanCheckpoint.getDefaultInstance(),
+          new Target(table, prefix::newPack, Long.MAX_VALUE, _ -> {}), progress);
+      return new BackupImages(store.blocks().encryptingFor(table.id()), catalog).store(image, table.slots(),
+          prefix);
     }
   }
 
-  void load(Image source, Table table, Progress progress) throws StorageException {
+  /**
+   * Rewrites a backup under a new table's prefix, and returns that table's first manifest.
+   *
+   * @param scratch the id under which the attempts keep their checkpoints; empty for none
+   */
+  Manifest load(BackupStore.Source source, Table table, String scratch, Progress progress)
+      throws StorageException {
     Serverless.Storage storage = Objects.requireNonNull(table.serverless()).storage();
-    try (ImageCursor entries = new ImageReader(blocks, source).scanAll()) {
-      Image image = copy(table, entries, source.getSlotsList(), () -> ObjectName.newPack(storage, 1),
-          progress)
-          .setTimeMs(source.getTimeMs()).build();
-      progress.checkNotCancelled();
-      history.adopt(table.id(), BackupImages.manifest(image, table.slots()));
+    Supplier<String> packNames = () -> ObjectName.newPack(storage, 1);
+    ScanCheckpoints checkpoints = new ScanCheckpoints(store.blocks().encryptingFor(table.id()), catalog, scratch,
+        "restore");
+    boolean resumes = !scratch.isEmpty() && featureLevel.getAsInt() >= FeatureLevel.LARGE_TABLES;
+    ScanCheckpoint from = resumes ? checkpoints.latest() : ScanCheckpoint.getDefaultInstance();
+    List<String> tailPacks = new ArrayList<>();
+    Image image = withTail(source, table, () -> {
+      tailPacks.add(packNames.get());
+      return tailPacks.getLast();
+    }, progress);
+    long partBytes = resumes ? Math.max(checkpointBytes, image.getRawBytes() / MAX_PARTS) : Long.MAX_VALUE;
+    Image restored;
+    try (ResumableScan entries = new ResumableScan(new ImageReader(source.blocks(), image),
+        source.manifest().getSlotsList(), from)) {
+      restored = rewrite(entries, source.manifest(), from,
+          new Target(table, packNames, partBytes, checkpoints::save), progress);
+    }
+    store.blocks().deleteAll(tailPacks);
+    progress.checkNotCancelled();
+    return BackupImages.manifest(restored, table.slots());
+  }
+
+  /** Folds the deltas, because only a scan of layers can start within a slot. */
+  private static Image withTail(BackupStore.Source source, Table table, Supplier<String> packNames,
+      Progress progress) throws StorageException {
+    Manifest manifest = source.manifest();
+    if (manifest.getDeltasCount() == 0) {
+      return manifest.getImage();
+    }
+    try (SortedChanges tail = source.tail()) {
+      return Images
+          .fold(source.blocks().encryptingFor(table.id()), manifest, tail, packNames, () -> progress.advance(0))
+          .applyTo(manifest.getImage());
     }
   }
 
-  private Image.Builder copy(Table table, ImageCursor entries, List<SlotCheckpoint> slots,
-      Supplier<String> packNames,
+  /** Writes the entries as layers of consecutive key ranges, after those of the checkpoint. */
+  private Image rewrite(ResumableScan entries, Manifest source, ScanCheckpoint from, Target target,
       Progress progress) throws StorageException {
-    progress.expect(Images.keys(slots));
-    try (ImageBuilder image = new ImageBuilder(blocks.encryptingFor(table.id()), packNames)) {
-      boolean more = entries.next();
-      for (SlotCheckpoint slot : slots) {
-        for (; more && entries.slot() == slot.getSlot(); more = entries.next()) {
-          progress.copied(entries.key());
-          if (entries.key().get(0) != Layout.INTERNAL || CommitStep.isRow(entries.key())) {
-            image.add(slot.getSlot(), entries.key(), entries.value());
+    Set<Integer> slots = BackupImages.bySlot(source.getSlotsList()).keySet();
+    Image.Builder image = from.getImage().toBuilder();
+    long bytes = from.getBytes();
+    progress.expect(Images.keys(source.getSlotsList()));
+    progress.advance(from.getKeys());
+    for (boolean more = entries.next(); more;) {
+      try (ImageBuilder part = new ImageBuilder(store.blocks().encryptingFor(target.table().id()),
+          target.packNames())) {
+        for (long start = bytes; more && bytes - start < target.partBytes(); more = entries.next()) {
+          ImageCursor entry = entries.entry();
+          if (!slots.contains(entry.slot())) {
+            throw StorageException.broken("the manifest has no checkpoint for slot " + entry.slot());
+          }
+          progress.copied(entry.key());
+          bytes += entries.entryBytes();
+          if (BackupStore.isData(entry.key())) {
+            part.add(entry.slot(), entry.key(), entry.value());
           }
         }
-        image.endSlot(BackupImages.inFirstEpoch(slot));
+        Image written = part.finish();
+        image.addAllLayers(written.getLayersList()).setRawBytes(image.getRawBytes() + written.getRawBytes())
+            .setLiveBytes(image.getLiveBytes() + written.getLiveBytes());
       }
       if (more) {
-        throw StorageException.broken("the manifest has no checkpoint for slot " + entries.slot());
+        target.listener()
+            .finished(entries.checkpoint().setBytes(bytes).setKeys(progress.done()).setImage(image).build());
       }
-      return image.finish().toBuilder();
     }
+    source.getSlotsList().forEach(slot -> image.addSlots(BackupImages.inFirstEpoch(slot)));
+    return image.setTimeMs(source.getTimeMs()).build();
   }
 }

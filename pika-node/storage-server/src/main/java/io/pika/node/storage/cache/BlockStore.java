@@ -327,13 +327,18 @@ public final class BlockStore {
   /** Copies a pack or delta unchanged, bypassing the cache. Fails if it has fewer bytes than that. */
   public void copy(CopyName name, long minBytes) throws StorageException {
     try (Spool content = newSpool()) {
-      for (long at = 0; content.size() == at; at += BlockReader.MAX_GET_BYTES) {
-        content.write(download(name.original(), at, BlockReader.MAX_GET_BYTES));
-      }
-      if (content.size() < minBytes) {
-        throw Block.damaged(name.original(), "it is shorter than its manifest says");
-      }
+      download(name.original(), minBytes, content);
       put(name.key(), content.content());
+    }
+  }
+
+  /** Reads a whole object into an empty spool, bypassing the cache. Fails if it has fewer bytes than that. */
+  public void download(String object, long minBytes, Spool content) throws StorageException {
+    for (long at = 0; content.size() == at; at += BlockReader.MAX_GET_BYTES) {
+      content.write(download(object, at, BlockReader.MAX_GET_BYTES));
+    }
+    if (content.size() < minBytes) {
+      throw Block.damaged(object, "it is shorter than its manifest says");
     }
   }
 
