@@ -1,18 +1,22 @@
 package io.pika.tests.launcher;
 
 import static io.pika.testkit.process.ServerlessCluster.await;
+import static io.pika.tests.launcher.TableObjects.files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.Member;
 import io.pika.cli.local.Ports;
 import io.pika.core.model.FeatureLevel;
+import io.pika.core.rpc.StorageProto.Layer;
 import io.pika.testkit.process.AdminApi;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import io.pika.tests.Soak;
+import io.pika.tests.bench.load.Extent;
+import io.pika.tests.bench.load.Pipeline;
 import io.pika.tests.serverless.ReleasedBuild;
 import java.io.DataInputStream;
 import java.io.File;
@@ -27,7 +31,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +49,13 @@ class FormatUpgradeIT {
   private static final int OLD_PLAIN = 2;
   private static final int OLD_ENCRYPTED = 3;
   private static final int NEW_FORMAT = 4;
+  private static final String RESTORED = "acme/restored";
+  /** A larger layer is converted to a partitioned one. */
+  private static final long LARGE_LAYER_BYTES = 256 << 20;
+  private static final VersionedKeys LARGE_DATA = new VersionedKeys(4096);
+  /** 320 MB, whose merge has three steps. */
+  private static final int LARGE_KEYS = 640 * VersionedKeys.BATCH;
+  private static final int OVERWRITE_STRIDE = 640;
 
   private final int port = Launcher.freeBase(16_920);
   private Launcher pika;
@@ -88,9 +100,7 @@ class FormatUpgradeIT {
     assertThat(formats(objects()).values()).as("formats before finalizing").contains(OLD_ENCRYPTED)
         .isSubsetOf(OLD_PLAIN, OLD_ENCRYPTED);
 
-    await("the upgrade can be finalized", () -> get("/upgrade").get("canFinalize").asBoolean());
-    assertThat(post("/upgrade/finalize", Map.of()).get("featureLevel").asInt())
-        .isGreaterThanOrEqualTo(FeatureLevel.LARGE_TABLES);
+    finalizeUpgrade();
     writeNewFormatOverOld();
     shrinkAndAwaitMerge();
     verifyAll(PhasedDataset.SHRUNK, past);
@@ -103,8 +113,81 @@ class FormatUpgradeIT {
     verifyBackup(past.backup(), PhasedDataset.SECOND);
   }
 
-  /** Leaves the table and its branch with folded layers, and with deltas after them. */
-  private Past writeWithRelease(ReleasedBuild build) throws Exception {
+  @Test
+  void largeLayerIsPartitionedInTheBackgroundAcrossAKill() throws Exception {
+    // Encryption is too slow without the optimizing compiler.
+    pika = pika.with("JAVA_TOOL_OPTIONS=");
+    TableObjects objects = restoreLargeTableWithRelease(ReleasedBuild.safeguards());
+    assertThat(layers(objects)).hasSize(1);
+    Layer old = layers(objects).getFirst();
+    assertThat(old.getStoredBytes()).isGreaterThan(LARGE_LAYER_BYTES);
+
+    pika.succeed("up");
+    ProcessHandle server = pika.processes().getFirst();
+    // A restored table is not merged until it is written.
+    writeLargeTable(RESTORED, OVERWRITE_STRIDE, 2);
+    verifyLargeTable(IntStream.range(0, LARGE_KEYS).filter(number -> number % 100 == 0));
+    assertThat(layers(objects)).as("the layers before finalizing").contains(old);
+    finalizeUpgrade();
+    // Merges start after an upload, and a suspend makes one at once.
+    suspend(RESTORED);
+    await("the merge has published a step", () -> layers(objects).stream().anyMatch(each -> each.getMerge() != 0));
+    server.destroyForcibly();
+    await("the server has ended", () -> !server.isAlive());
+    assertThat(layers(objects)).as("the merge is open")
+        .anyMatch(each -> each.getMerge() != 0 && each.getRoot().equals(old.getRoot()));
+
+    pika.succeed("up");
+    verifyLargeTable(IntStream.range(0, LARGE_KEYS));
+    await("the merge has ended",
+        () -> layers(objects).stream().noneMatch(each -> each.getMerge() != 0));
+    assertThat(layers(objects)).filteredOn(each -> each.getStoredBytes() > LARGE_LAYER_BYTES).isNotEmpty()
+        .allMatch(each -> each.getPacks() > 0);
+    // The compute node forgets what it has read from the old layer.
+    suspend(RESTORED);
+    verifyLargeTable(IntStream.range(0, LARGE_KEYS));
+  }
+
+  /** A backup has a single layer, and so has the table that is restored from it. */
+  private TableObjects restoreLargeTableWithRelease(ReleasedBuild build) throws Exception {
+    Launcher released = startRelease(build);
+    writeLargeTable(TENANT, 1, 1);
+    awaitJob(post("/backups/" + createBackup() + "/restore", Map.of("name", RESTORED)));
+    drop(TABLE);
+    String prefix = get(TestCluster.path(RESTORED)).at("/serverless/objectPrefix").asString();
+    released.succeed("down");
+    return new TableObjects(pika.dir(), prefix);
+  }
+
+  /** Writes the keys whose numbers are multiples of the stride. */
+  private void writeLargeTable(String login, int stride, int version) throws IOException {
+    IntStream numbers = IntStream.iterate(0, number -> number + stride);
+    try (Pipeline pipeline = LargeDatabase.openPipeline(port, login)) {
+      pipeline.run(LARGE_DATA.writes(numbers.iterator()::nextInt, version), Extent.of(LARGE_KEYS / stride),
+          new Histogram(1));
+    }
+  }
+
+  private void verifyLargeTable(IntStream numbers) throws IOException {
+    try (RespConnection client = connect(RESTORED)) {
+      assertThat(client.call("DBSIZE").number()).isEqualTo(LARGE_KEYS);
+      assertThat(LARGE_DATA.wrongReplies(client, numbers.toArray(),
+          number -> number % OVERWRITE_STRIDE == 0 ? 2 : 1)).isEmpty();
+    }
+  }
+
+  private static List<Layer> layers(TableObjects objects) {
+    return objects.head().getImage().getLayersList();
+  }
+
+  private void finalizeUpgrade() {
+    await("the upgrade can be finalized", () -> get("/upgrade").get("canFinalize").asBoolean());
+    assertThat(post("/upgrade/finalize", Map.of()).get("featureLevel").asInt())
+        .isGreaterThanOrEqualTo(FeatureLevel.LARGE_TABLES);
+  }
+
+  /** Also creates the tenant and its table. */
+  private Launcher startRelease(ReleasedBuild build) throws Exception {
     Launcher released = new Launcher(pika.temporary(), pika.dir(), build.root().resolve("pika"),
         pika.prefix());
     released.succeed("up", "--standalone", "--base-port", Integer.toString(port));
@@ -112,6 +195,12 @@ class FormatUpgradeIT {
     try (RespConnection client = connect(TENANT)) {
       assertThat(client.call("DEL", "absent").number()).as("the first write creates the table").isZero();
     }
+    return released;
+  }
+
+  /** Leaves the table and its branch with folded layers, and with deltas after them. */
+  private Past writeWithRelease(ReleasedBuild build) throws Exception {
+    Launcher released = startRelease(build);
     writeAndFold(PhasedDataset.FIRST);
     Instant firstPhaseEnd = Instant.ofEpochMilli(System.currentTimeMillis());
     await("the next millisecond", () -> System.currentTimeMillis() > firstPhaseEnd.toEpochMilli());
@@ -147,7 +236,7 @@ class FormatUpgradeIT {
   /** Without a branch and history, the prefix keeps only the objects that the current manifest uses. */
   private void deleteHistoryAndAwaitOnlyNewFormat() {
     drop(BRANCH);
-    suspend();
+    suspend(TABLE);
     send("PUT", TestCluster.path(TABLE) + "/retention", Map.of("retention", "0"));
     Path prefix = prefix();
     await("the table has only objects of the new format",
@@ -195,13 +284,13 @@ class FormatUpgradeIT {
     try (RespConnection client = connect(TENANT)) {
       phase.write(client);
     }
-    suspend();
+    suspend(TABLE);
   }
 
-  private void suspend() {
-    post(TestCluster.path(TABLE) + "/suspend", Map.of());
+  private void suspend(String table) {
+    post(TestCluster.path(table) + "/suspend", Map.of());
     await("the table is suspended",
-        () -> get(TestCluster.path(TABLE)).at("/serverless/state").asString().equals("suspended"));
+        () -> get(TestCluster.path(table)).at("/serverless/state").asString().equals("suspended"));
   }
 
   private void restart() throws Exception {
@@ -247,15 +336,6 @@ class FormatUpgradeIT {
       }
     }
     return formats;
-  }
-
-  /** Unlike {@link Files#walk}, this tolerates files that are deleted meanwhile. */
-  private static Stream<File> files(File directory) {
-    File[] children = directory.listFiles();
-    if (children == null) {
-      return Stream.empty();
-    }
-    return Stream.of(children).flatMap(child -> child.isDirectory() ? files(child) : Stream.of(child));
   }
 
   private RespConnection connect(String login) throws IOException {

@@ -38,11 +38,11 @@ record LargeDatabase(StandaloneServer server, String tenant, TableObjects object
     return new LargeDatabase(server, tenant, new TableObjects(server.pika().dir(), prefix));
   }
 
-  /** Logs in on a new connection. */
-  static Pipeline openPipeline(int port, String tenant) throws IOException {
+  /** Logs in on a new connection, as {@code acme} or {@code acme/shop}. */
+  static Pipeline openPipeline(int port, String user) throws IOException {
     Pipeline pipeline = Pipeline.open(port, VersionedKeys.WINDOW);
     try {
-      pipeline.run(login(tenant), Extent.of(1), new Histogram(1));
+      pipeline.run(login(user), Extent.of(1), new Histogram(1));
       return pipeline;
     } catch (IOException failure) {
       pipeline.close();
@@ -50,9 +50,9 @@ record LargeDatabase(StandaloneServer server, String tenant, TableObjects object
     }
   }
 
-  private static Requests login(String tenant) {
-    return new PreparedRequests(List.<String[]>of(new String[]{"AUTH", tenant, TestCluster.passwordOf(tenant)}),
-        1);
+  private static Requests login(String user) {
+    String[] command = {"AUTH", user, TestCluster.passwordOf(user.split("/", -1)[0])};
+    return new PreparedRequests(List.<String[]>of(command), 1);
   }
 
   long countKeys() throws IOException {
