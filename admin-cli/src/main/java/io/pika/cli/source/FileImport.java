@@ -9,6 +9,7 @@ import io.pika.proxy.protocol.Request;
 import io.pika.proxy.rdb.RdbDamage;
 import io.pika.proxy.rdb.RdbFile;
 import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -58,7 +59,11 @@ public final class FileImport {
     LogFiles files = LogFiles.of(Path.of(options.source()));
     try (BufferedInputStream raw = new BufferedInputStream(
         Files.newInputStream(files.parts().getFirst().path()))) {
-      run.meter().totalBytes(FileFormat.peek(raw) == FileFormat.GZIP ? 0 : files.bytes());
+      if (FileFormat.peek(raw) == FileFormat.GZIP) {
+        run.meter().expectSteps(files.bytes());
+      } else {
+        run.meter().totalBytes(files.bytes());
+      }
       boolean hasLog = files.parts().size() > 1 || isLog(FileFormat.contents(raw, options.source()));
       run.begin(files.identity());
       if (hasLog) {
@@ -74,7 +79,7 @@ public final class FileImport {
     for (LogFiles.Part part : files.parts()) {
       boolean last = part.equals(files.parts().getLast());
       if (last || part.end() > from) {
-        try (BufferedInputStream raw = new BufferedInputStream(Files.newInputStream(part.path()));
+        try (BufferedInputStream raw = new BufferedInputStream(counted(part.path()));
             InputStream in = files.parts().size() > 1 ? raw : FileFormat.contents(raw, options.source())) {
           in.skipNBytes(Math.max(0, from - part.start()));
           readPart(in, new Part(part.path().toString(), part.start(), last));
@@ -82,6 +87,18 @@ public final class FileImport {
       }
     }
     return end(from == 0 ? "" : "byte " + from, files.parts().getFirst().path());
+  }
+
+  /** Counts the bytes of a file before they are decompressed. */
+  private InputStream counted(Path file) throws IOException {
+    return new FilterInputStream(Files.newInputStream(file)) {
+      @Override
+      public int read(byte[] buffer, int offset, int length) throws IOException {
+        int count = in.read(buffer, offset, length);
+        run.meter().addSteps(Math.max(0, count));
+        return count;
+      }
+    };
   }
 
   private ImportResult end(String from, @Nullable Path file) throws IOException {

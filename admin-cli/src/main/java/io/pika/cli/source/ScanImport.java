@@ -71,6 +71,10 @@ final class ScanImport {
     try (SourceClient client = new SourceClient(shard.address(options.choice().database().getAsLong()),
         MAX_OUTAGE)) {
       Place.InScan place = run.start() instanceof Place.InScan found ? found : KeyListing.START;
+      // A cursor does not tell how many keys an earlier run has passed.
+      if (place.equals(KeyListing.START)) {
+        run.meter().expectSteps(shard.info().keys(options.choice().database().getAsLong()).orElse(0));
+      }
       began = System.nanoTime();
       KeyTaker taker = run.keys();
       extras.countOtherDatabases(options.choice());
@@ -95,6 +99,7 @@ final class ScanImport {
     KeyListing.Page page = listing.read(connection, place, PAGE_KEYS);
     try {
       copy(connection, page.keys(), taker, place);
+      run.meter().addSteps(page.keys().size());
       return page.next();
     } catch (IOException lost) {
       // The page may be read again; pieces of this attempt must not arrive among those of the next.

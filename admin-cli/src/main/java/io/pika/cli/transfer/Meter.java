@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class Meter {
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong totalBytes = new AtomicLong();
+  private final AtomicLong steps = new AtomicLong();
+  private final AtomicLong totalSteps = new AtomicLong();
   private final AtomicLong lagBytes = new AtomicLong(-1);
   private final AtomicLong expiryChecks = new AtomicLong();
   private final List<Meter> parts = new CopyOnWriteArrayList<>();
@@ -36,6 +38,26 @@ public final class Meter {
 
   public void totalBytes(long total) {
     totalBytes.set(total);
+  }
+
+  /** For a source whose length is unknown: the number of its keys, or of its compressed bytes. */
+  public void expectSteps(long total) {
+    totalSteps.set(total);
+  }
+
+  public void addSteps(long done) {
+    steps.addAndGet(done);
+  }
+
+  /** The part of the source that has been read, from 0 to 1; negative if that is unknown. */
+  public double fraction() {
+    List<Meter> sources = parts.isEmpty() ? List.of(this) : List.copyOf(parts);
+    if (sources.stream().allMatch(source -> source.totalSteps.get() == 0)) {
+      return totalBytes() == 0 ? -1 : Math.min(1, (double) bytes() / (double) totalBytes());
+    }
+    long done = sources.stream().mapToLong(source -> Math.min(source.steps.get(), source.totalSteps.get()))
+        .sum();
+    return (double) done / (double) sources.stream().mapToLong(source -> source.totalSteps.get()).sum();
   }
 
   /** How far the table is behind a source that goes on; negative: it is not followed. */

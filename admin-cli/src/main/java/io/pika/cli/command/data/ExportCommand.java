@@ -83,21 +83,28 @@ public final class ExportCommand implements Callable<Integer> {
       // A user may have SYNC without DBSIZE.
       long expectedKeys = connection.call("DBSIZE") instanceof RedisReply.Int(long keys) ? keys : 0;
       Duration interval = Duration.ofMillis(screen.traits().errIsTerminal() ? 200 : 5000);
-      shownAtNanos = System.nanoTime();
+      long beganNanos = System.nanoTime();
+      shownAtNanos = beganNanos;
       List<String> indexes = searchIndexes(connection);
       FieldTtls fieldTtls = noFieldTtls ? FieldTtls.DROP : FieldTtls.KEEP;
       RdbDownload.Totals totals = new RdbDownload(connection, received -> {
         if (System.nanoTime() - shownAtNanos > interval.toNanos()) {
           shownAtNanos = System.nanoTime();
-          progress.waiting("exporting " + source().label() + " " + (expectedKeys < received.keys()
-              ? String.valueOf(received.keys())
-              : Progress.bar(received.keys(), expectedKeys)) + " keys, " + Cells.bytes(received.bytes()));
+          progress.waiting("exporting " + source().label() + " "
+              + progress(received, expectedKeys, Duration.ofNanos(shownAtNanos - beganNanos)));
         }
       }).save(target, fieldTtls);
       return new ExportReport(totals, fieldTtls, indexes);
     } catch (RedisTrouble refused) {
       throw TableLogin.failure(String.valueOf(refused.getMessage()));
     }
+  }
+
+  static String progress(RdbDownload.Totals received, long expectedKeys, Duration elapsed) {
+    return (expectedKeys < received.keys()
+        ? String.valueOf(received.keys())
+        : Progress.bar(received.keys(), expectedKeys)) + " keys, " + Cells.bytes(received.bytes()) + ", "
+        + Cells.bytes(received.bytes() * 1000 / Math.max(1, elapsed.toMillis())) + "/s";
   }
 
   /** Null if the table refuses to list them. A table that has no search commands has no indexes. */
