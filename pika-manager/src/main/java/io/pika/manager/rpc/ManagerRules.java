@@ -50,6 +50,9 @@ final class ManagerRules {
         .allow(KeyServiceGrpc.getGetTableKeysMethod(),
             (caller, request) -> request.getTable() == ComputeCaller.WARM_UP_TABLE
                 || caller.runs(request.getTable()))
+        .allow(NodeDirectoryGrpc.getGetStoredBytesMethod(),
+            (caller, request) -> caller.is(request.getNodeId())
+                && request.getTablesList().stream().allMatch(caller::runs))
         // The service ignores a report on a table that the node does not run.
         .allow(NodeDirectoryGrpc.getReportComputeMethod(), (caller, report) -> caller.is(report.getNodeId()));
     return new CallerCheck<>(secret, this::authenticate, rules, refusals);

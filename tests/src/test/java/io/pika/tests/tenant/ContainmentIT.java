@@ -27,6 +27,7 @@ import io.pika.core.rpc.NodeDirectoryGrpc;
 import io.pika.core.rpc.NodeProfileEntry;
 import io.pika.core.rpc.RegisterReply;
 import io.pika.core.rpc.RegisterRequest;
+import io.pika.core.rpc.StoredBytesRequest;
 import io.pika.core.rpc.TopologyUpdate;
 import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalExecuteRequest;
@@ -141,11 +142,22 @@ class ContainmentIT {
         .noneMatch(channel -> status(channel, method, request(method, fields)) == Code.PERMISSION_DENIED))
         .map(MethodDescriptor::getFullMethodName).map(name -> name.substring(name.lastIndexOf('.') + 1))
         .containsExactlyInAnyOrder("NodeDirectory/Heartbeat", "NodeDirectory/WatchTopology",
-            "NodeDirectory/Attend", "NodeDirectory/ReportCompute",
+            "NodeDirectory/Attend", "NodeDirectory/ReportCompute", "NodeDirectory/GetStoredBytes",
             "KeyService/GetTableKeys", "WalService/Execute", "WalService/Read", "WalService/Follow",
             "StorageReads/Read", "StorageReads/Pin",
             "StorageReads/SaveHotSet",
             "StorageReads/GetHotSet");
+  }
+
+  @Test
+  void onlyTheSizeOfTheOwnTableIsTold() {
+    StoredBytesRequest.Builder request = StoredBytesRequest.newBuilder().setClusterId(clusterId)
+        .setNodeId(self).addTables(own.id());
+    assertThat(status(manager, NodeDirectoryGrpc.getGetStoredBytesMethod(), request.build()))
+        .isEqualTo(Code.OK);
+    assertThat(
+        status(manager, NodeDirectoryGrpc.getGetStoredBytesMethod(), request.addTables(other.id()).build()))
+        .isEqualTo(Code.PERMISSION_DENIED);
   }
 
   @Test

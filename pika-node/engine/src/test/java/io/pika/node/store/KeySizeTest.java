@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.node.type.generic.KeySize;
-import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -42,7 +42,8 @@ class KeySizeTest extends SlotFixture {
     }
     long stored = contents().stream().mapToLong(row -> LENGTHS_BYTES + (row.length() - 1) / 2).sum();
     long estimate = inSlot(
-        (_, keys) -> KeySize.storedBytes(keys, KEY, Objects.requireNonNull(keys.find(KEY))));
+        (batch, keys) -> KeySize.storedBytes(keys,
+            SlotSampler.page(batch, keys, Bytes.of(KEY), 1).keys().getFirst()));
     assertThat(estimate).isCloseTo(stored, withinPercentage(10));
   }
 }

@@ -30,4 +30,8 @@ public interface ManagerDatabases {
   default CompletableFuture<StoredBytesReply> storedBytes(List<Integer> tables) {
     return CompletableFuture.completedFuture(StoredBytesReply.getDefaultInstance());
   }
+
+  default CompletableFuture<Long> storedBytesOf(int table) {
+    return storedBytes(List.of(table)).thenApply(StoredBytesReply::getBytes);
+  }
 }

@@ -69,7 +69,8 @@ public final class EvictionRules {
       return null;
     }
     Tenant tenant = topology.tenant(table.tenant());
-    return new EvictionRule(policy, led, (long) ((double) budget * led.size() / live.size()), table.tenant(),
+    double share = (double) led.size() / live.size();
+    return new EvictionRule(policy, led, share, (long) (share * (double) budget), table.tenant(),
         tenant == null ? 0 : tenant.limits().storedBytes());
   }
 }

@@ -281,7 +281,7 @@ public final class NodeServer implements AutoCloseable {
     executor.store().followFeatureLevel(() -> parts.topology().config().featureLevel());
     executor.listen(this::tell);
     executor.chargeTo(memory);
-    Evictor evictor = new Evictor(executor, parts.clock());
+    Evictor evictor = new Evictor(executor, parts.clock(), parts.databases()::storedBytesOf);
     evictors.add(evictor);
     EvictionRules.follow(parts.self(), parts.topology(), evictor);
     executor.locks().configure(this::mayHoldTransactions,

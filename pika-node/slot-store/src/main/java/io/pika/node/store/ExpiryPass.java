@@ -70,6 +70,22 @@ final class ExpiryPass {
     return (int) (keysBefore - slot.keys());
   }
 
+  /** Announces and counts a key that is deleted or overwritten after it has expired. */
+  static void announceIfExpired(Batch batch, SlotView view, byte[] key, byte @Nullable [] before) {
+    if (before == null || !Layout.expired(before, view.nowMs())) {
+      return;
+    }
+    if (Layout.goneAt(before) != Layout.expireAt(before)) {
+      view.announce('h', "hexpired", key);
+      view.announce('g', "del", key);
+      return;
+    }
+    view.state().counters().countExpiredKey();
+    if (batch.tellsExpired()) {
+      view.announce('x', "expired", key);
+    }
+  }
+
   private boolean isFull(int deletes) {
     return new DerivedWrites(batch, view).deletesPerRecord(deletes + 1) <= deletes;
   }

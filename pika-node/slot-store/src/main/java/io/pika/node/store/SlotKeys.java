@@ -1,27 +1,34 @@
 package io.pika.node.store;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.core.model.KeySpan;
+import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeyFilter;
+import io.pika.node.store.api.KeyHead;
 import io.pika.node.store.api.KeyRange;
+import io.pika.node.store.api.KeySamples;
 import io.pika.node.store.api.KeyVisitor;
 import io.pika.node.store.api.ScanPage;
 import io.pika.node.store.engine.KeyReader;
+import io.pika.node.store.format.EntryStub;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.slot.KeyCursor;
 import io.pika.node.store.slot.OrphanedKeys;
 import io.pika.node.store.slot.RandomDraw;
 import io.pika.node.store.slot.SlotCursor;
+import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.WatchLog;
 import io.pika.node.store.undo.BufferedVisitor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The operations of a {@link SlotView} on all its keys: scans, ordered walks, random picks and FLUSHDB. */
+/** The operations of a {@link SlotView} on all its keys: scans, ordered walks, random picks and FLUSHDB. It also finds the lengths of values. */
 final class SlotKeys {
   /** A page ends after this much work beyond one step per key, because event loops wait for its lock. */
   private static final int PAGE_WORK = 8192;
@@ -105,6 +112,54 @@ final class SlotKeys {
     return null;
   }
 
+  /** Looks at up to {@code limit} keys, and at fewer long ones: the engine still passes over their values. */
+  KeySamples sample(byte[] from, int limit) {
+    List<KeySamples.Sample> samples = new ArrayList<>();
+    if (slot.keys() == 0) {
+      return new KeySamples(samples, null);
+    }
+    OrphanedKeys strays = OrphanedKeys.of(slot, engine);
+    try (SlotCursor cursor = SlotCursor.ofStubs(batch.meter(), slot, engine)) {
+      cursor.seek(Layout.meta(from));
+      long bytes = 0;
+      for (int looked = 0; cursor.next(); looked++) {
+        byte[] key = Layout.userKey(cursor.key());
+        if (looked == limit || bytes > SlotView.BYTES_AT_ONCE) {
+          return new KeySamples(samples, Bytes.of(key));
+        }
+        byte[] found = wholeIfItHasRows(key, cursor.value());
+        byte[] head = EntryStub.head(found);
+        bytes += (long) key.length + EntryStub.valueBytes(found);
+        if (isThere(strays, key, head)) {
+          samples.add(new KeySamples.Sample(Bytes.of(key), new KeyHead(head[0], Layout.expireAt(head)),
+              EntryStub.valueBytes(found), EntryStub.isStub(found) ? null : view.open(key, found)));
+        }
+      }
+    }
+    return new KeySamples(samples, null);
+  }
+
+  /** A stub does not lead to the rows that a key has outside its entry. */
+  private byte[] wholeIfItHasRows(byte[] key, byte[] found) {
+    byte[] head = EntryStub.head(found);
+    return EntryStub.isStub(found) && (Layout.hasSeparateRows(head) || Layout.hasCleanup(head))
+        ? Objects.requireNonNull(view.read(key))
+        : found;
+  }
+
+  /** See {@link SlotView#peekStringLength}. */
+  int stringLength(byte[] key) {
+    if (!batch.mayMiss()) {
+      return -1;
+    }
+    byte[] found = batch.meter().read(SlotLookup.readStub(slot, batch.metaKey(slot, key), engine));
+    if (found == null) {
+      return -1;
+    }
+    byte[] head = EntryStub.head(found);
+    return head[0] == Entry.STRING && view.use(key, head) != null ? EntryStub.valueBytes(found) : -1;
+  }
+
   /** Deletes the search indexes too, as Redis does. */
   void clear() {
     if (slot.keys() == 0 && !new DerivedWrites(batch, view).hasIndexes()) {
@@ -148,7 +203,7 @@ final class SlotKeys {
     if (slot.keys() == 0) {
       return null;
     }
-    try (SlotCursor cursor = new SlotCursor(batch.meter(), slot, engine, Layout.META_FROM, Layout.META_TO)) {
+    try (SlotCursor cursor = SlotCursor.ofHeads(batch.meter(), slot, engine)) {
       byte[] drawn = RandomDraw.draw(cursor, Layout.META_FROM, Layout.META_TO, random);
       byte[] live = firstLive(cursor, drawn);
       return live == null ? firstLive(cursor, Layout.META_FROM) : live;
@@ -160,7 +215,8 @@ final class SlotKeys {
     cursor.seek(notBefore(bounds(strays), from));
     for (int i = 0; i < (strays == null ? RANDOM_TRIES : SlotView.STRAYS_AT_ONCE) && cursor.next(); i++) {
       byte[] key = Layout.userKey(cursor.key());
-      if (isThere(strays, key, cursor.value())) {
+      byte[] found = view.withCleanup(key, cursor.value());
+      if (found != null && isThere(strays, key, found)) {
         return key;
       }
     }

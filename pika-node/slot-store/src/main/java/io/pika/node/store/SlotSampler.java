@@ -6,13 +6,17 @@ import io.pika.core.model.KeySpan;
 import io.pika.node.store.api.CollectionHead;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeyHead;
 import io.pika.node.store.api.KeyRange;
+import io.pika.node.store.api.KeySamples;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.format.Layout;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class SlotSampler {
   private static final int RUNS = 16;
   private static final int KEYS_PER_RUN = 8;
+  private static final int HEADS_PER_RUN = 64;
   private static final int MAX_READ_BYTES = 4 << 20;
   private static final int SAMPLED_ELEMENTS = 4;
 
@@ -27,6 +32,36 @@ public final class SlotSampler {
 
   public SlotSampler(Store store) {
     this.store = store;
+  }
+
+  /** Up to so many keys from one on. Under the slot's lock; it may miss. */
+  public static KeySamples page(Batch batch, KeySpace keys, Bytes from, int limit) {
+    SlotView view = batch.view(keys.table(), keys.slot());
+    return new SlotKeys(batch, view, batch.reader(view.state())).sample(from.array(), limit);
+  }
+
+  /** The heads of runs of keys from random places, each key once. Blocks; the caller holds no lock. */
+  List<KeyHead> heads(int table, int slot) {
+    Map<Bytes, KeyHead> heads = new HashMap<>();
+    for (int run = 0; run < RUNS; run++) {
+      headsOfRun(table, slot, run).keys().forEach(sample -> heads.put(sample.key(), sample.head()));
+    }
+    return List.copyOf(heads.values());
+  }
+
+  private KeySamples headsOfRun(int table, int slot, long seed) {
+    int stripe = store.locks().stripe(table, slot);
+    return WorkingSet.retry(store, batches -> {
+      store.locks().lock(stripe);
+      try {
+        Batch batch = batches.get();
+        KeySpace keys = batch.view(table, slot);
+        byte[] first = keys.randomKey(new SplittableRandom(seed));
+        return page(batch, keys, first == null ? Bytes.EMPTY : Bytes.of(first), HEADS_PER_RUN);
+      } finally {
+        store.locks().unlock(stripe);
+      }
+    });
   }
 
   /** The mean size of a key with its value. Random draws favour isolated keys, so it reads runs of keys and counts each key once. */

@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import io.pika.node.store.api.KeyHead;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.KeyspaceCounters;
 import io.pika.node.store.api.TableGoneException;
@@ -9,6 +10,8 @@ import io.pika.node.store.slot.SlotCursor;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.SlotWalk;
 import io.pika.node.store.slot.WorkMeter;
+import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** Keyspace counters for INFO. Each slot keeps its own under its lock. They start at zero in each process. */
 public final class SlotStatistics {
   private static final int PAGE_ENTRIES = 1_000;
+  /** A compute node would download a longer expiry index after each wake. */
+  private static final int MAX_REMOTE_PAGES = 50;
   /** Over a century; keeps the sum from overflowing. */
   private static final long MAX_TTL_SECONDS = 1L << 32;
 
@@ -84,14 +89,18 @@ public final class SlotStatistics {
     }
   }
 
-  /** Walks the expiry index, releasing the slot's lock between pages. Linear in the number of expiring keys. */
+  /** Walks the expiry index, releasing the slot's lock between pages. Linear in the number of expiring keys, but a compute node estimates a large number. */
   @SuppressWarnings("ThreadPriorityCheck") // The yield only lowers latency; correctness does not depend on it.
   public Expiring expiring(int table, int from, int to) {
     ExpiryWalk walk = new ExpiryWalk();
+    long pagesLeft = WorkingSet.isNeeded(store) ? MAX_REMOTE_PAGES : Long.MAX_VALUE;
     try (SlotWalk slots = store.walk(table, from, to)) {
       for (int slot = slots.next(); slot >= 0; slot = slots.next()) {
         byte[] next = walk.page(table, slot, null);
         while (next != null) {
+          if (--pagesLeft == 0) {
+            return walk.extrapolate(new SlotSampler(store).heads(table, slot), store.keys(table, from, to));
+          }
           // The slot's lock is not fair: let waiting commands take it.
           Thread.yield();
           next = walk.page(table, slot, next);
@@ -105,6 +114,20 @@ public final class SlotStatistics {
     private final long nowMs = store.nowMs();
     private long keys;
     private long ttlSeconds;
+
+    /** Never less than what the walk has counted. */
+    Expiring extrapolate(List<KeyHead> sample, long allKeys) {
+      LongSummaryStatistics ttls = sample.stream().filter(KeyHead::expires)
+          .mapToLong(head -> secondsUntil(head.expireAtMs())).summaryStatistics();
+      long estimate = allKeys * ttls.getCount() / Math.max(1, sample.size());
+      return estimate > keys
+          ? new Expiring(estimate, (long) (ttls.getAverage() * (double) estimate))
+          : new Expiring(keys, ttlSeconds);
+    }
+
+    private long secondsUntil(long atMs) {
+      return Math.clamp(Math.ceilDiv(atMs - nowMs, 1000), 0, MAX_TTL_SECONDS);
+    }
 
     /** Returns the start of the next page, or null at the end. */
     byte @Nullable [] page(int table, int slot, byte @Nullable [] start) {
@@ -144,7 +167,7 @@ public final class SlotStatistics {
             continue;
           }
           keys++;
-          ttlSeconds += Math.clamp(Math.ceilDiv(Layout.dueOf(index.key()) - nowMs, 1000), 0, MAX_TTL_SECONDS);
+          ttlSeconds += secondsUntil(Layout.dueOf(index.key()));
         }
         return null;
       }

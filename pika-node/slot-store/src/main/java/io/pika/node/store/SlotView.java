@@ -8,6 +8,7 @@ import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeyAccesses;
 import io.pika.node.store.api.KeyEvent;
 import io.pika.node.store.api.KeyFilter;
+import io.pika.node.store.api.KeyHead;
 import io.pika.node.store.api.KeyRange;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.KeyVisitor;
@@ -140,11 +141,27 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   @Override
   public @Nullable Entry find(byte[] key) {
-    byte[] found = read(key);
-    if (accesses != null && found != null) {
+    byte[] found = use(key, read(key));
+    return found == null ? null : open(key, found);
+  }
+
+  @Override
+  public @Nullable KeyHead findHead(byte[] key) {
+    byte[] head = use(key, readHead(key));
+    return head == null ? null : new KeyHead(head[0], Layout.expireAt(head));
+  }
+
+  @Override
+  public int peekStringLength(byte[] key) {
+    return slot.hugeValues().contains(key) ? -1 : new SlotKeys(batch, this, engine).stringLength(key);
+  }
+
+  /** Counts an access. Returns the entry unless it has expired. */
+  byte @Nullable [] use(byte[] key, byte @Nullable [] entry) {
+    if (accesses != null && entry != null) {
       accesses.used(SlotStatistics.hash(key), nowMs());
     }
-    return found == null || Layout.expired(found, nowMs()) ? null : open(key, found);
+    return entry == null || Layout.expired(entry, nowMs()) ? null : entry;
   }
 
   @Override
@@ -273,7 +290,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
       accesses.stored(SlotStatistics.hash(key), nowMs());
       accesses.written();
     }
-    announceIfExpired(key, before);
+    ExpiryPass.announceIfExpired(batch, this, key, before);
     byte[] after = Layout.encode(entry);
     if (before != null && Layout.isPacked(before) && sameCollection(before, after) && opened(after) == null) {
       collections().open(key, Objects.requireNonNull(read(key)));
@@ -291,22 +308,6 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   public void publish(boolean toShard, byte[] channel, byte[] content) {
     batch.publish(
         new Notification.Published(slot.table(), slot.slot(), toShard, Bytes.of(channel), Bytes.of(content)));
-  }
-
-  /** An expired key that is found before it is looked for. */
-  private void announceIfExpired(byte[] key, byte @Nullable [] before) {
-    if (before == null || !Layout.expired(before, nowMs())) {
-      return;
-    }
-    if (Layout.goneAt(before) != Layout.expireAt(before)) {
-      announce('h', "hexpired", key);
-      announce('g', "del", key);
-      return;
-    }
-    slot.counters().countExpiredKey();
-    if (batch.tellsExpired()) {
-      announce('x', "expired", key);
-    }
   }
 
   private void write(byte[] key, byte @Nullable [] before, byte[] after) {
@@ -394,7 +395,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   boolean delete(byte[] key, byte[] before) {
     dropElements(before);
-    announceIfExpired(key, before);
+    ExpiryPass.announceIfExpired(batch, this, key, before);
     remove(key, before);
     return !Layout.expired(before, nowMs());
   }

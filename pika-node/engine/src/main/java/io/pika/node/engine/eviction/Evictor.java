@@ -10,11 +10,13 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ public final class Evictor implements AutoCloseable, MeterBinder {
 
   private final SlotExecutor executor;
   private final InstantSource clock;
+  private final IntFunction<CompletableFuture<Long>> sizes;
   private final SlotStatistics statistics;
   private final Map<Integer, TableEvictor> tables = new ConcurrentHashMap<>();
   private final Map<Integer, List<TableEvictor>> byTenant = new ConcurrentHashMap<>();
@@ -35,7 +38,9 @@ public final class Evictor implements AutoCloseable, MeterBinder {
   private volatile boolean closed;
   private long cells;
 
-  public Evictor(SlotExecutor executor, InstantSource clock) {
+  /** The function asks the manager for a table's metered size. Its call must have a deadline. */
+  public Evictor(SlotExecutor executor, InstantSource clock, IntFunction<CompletableFuture<Long>> sizes) {
+    this.sizes = sizes;
     this.executor = executor;
     this.clock = clock;
     this.statistics = new SlotStatistics(executor.store());
@@ -106,6 +111,11 @@ public final class Evictor implements AutoCloseable, MeterBinder {
     cells += sketch.cellCount();
     sketch.grow();
     return true;
+  }
+
+  /** Blocks. 0 if the manager does not know the size, or does not answer. */
+  long meteredBytes(int table) {
+    return sizes.apply(table).exceptionally(_ -> 0L).join();
   }
 
   long nowMs() {

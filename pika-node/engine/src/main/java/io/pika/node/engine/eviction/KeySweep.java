@@ -2,19 +2,20 @@ package io.pika.node.engine.eviction;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.store.Batch;
+import io.pika.node.store.SlotSampler;
 import io.pika.node.store.api.Entry;
-import io.pika.node.store.api.KeyRange;
+import io.pika.node.store.api.KeySamples;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.generic.KeySize;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * Walks over a table's keys in circles, a page at a time, and learns their mean size. Sequential pages cost far fewer reads than random
+ * Walks over a table's keys in circles, a page at a time, and learns their mean size without reading long values. Sequential pages cost far fewer reads than random
  * samples, above all from a storage server. Not thread-safe.
  */
 final class KeySweep {
@@ -24,11 +25,12 @@ final class KeySweep {
   private final SlotExecutor executor;
   private final int table;
   private int slotIndex;
-  private byte[] from = new byte[0];
+  private Bytes from = Bytes.EMPTY;
   private long keys;
   private long bytes;
-  /** Of the last complete circle; 0 before it. */
+  /** Of the last complete circle; before it, 0 or assumed. */
   private double meanBytes;
+  private boolean isAssumed;
   private boolean unsettled;
 
   /** A live key, without its value. */
@@ -46,49 +48,46 @@ final class KeySweep {
     slotIndex %= slots.size();
     int slot = slots.get(slotIndex);
     Page page = executor.oneSlot().runIgnoringLock(table, slot, executor.leadership().epoch(table, slot),
-        (_, space) -> read(space));
+        this::read);
     keys += page.seen.size();
     bytes += page.bytes;
-    from = page.next.orElse(Bytes.EMPTY).array();
+    from = page.next.orElse(Bytes.EMPTY);
     if (page.next.isEmpty() && ++slotIndex == slots.size()) {
       double measured = keys == 0 ? meanBytes : (double) bytes / keys;
-      unsettled = hasCircled() && Math.abs(measured - meanBytes) > SETTLED_CHANGE * meanBytes;
+      unsettled = knowsMean() && !isAssumed && Math.abs(measured - meanBytes) > SETTLED_CHANGE * meanBytes;
       meanBytes = measured;
+      isAssumed = false;
       keys = 0;
       bytes = 0;
     }
     return page.seen;
   }
 
-  private Page read(KeySpace space) {
-    Map<Bytes, Entry> entries = new LinkedHashMap<>();
-    long[] valueBytes = {0};
-    byte[] next = space.walk(new KeyRange(from, null, KeyRange.Order.UP), PAGE_KEYS, (key, entry) -> {
-      if (valueBytes[0] > 1 << 20) {
-        return false;
-      }
-      valueBytes[0] += entry.value().length;
-      entries.put(Bytes.of(key), entry);
-      return true;
-    });
-    List<Seen> seen = new ArrayList<>(entries.size());
+  private Page read(Batch batch, KeySpace space) {
+    KeySamples page = SlotSampler.page(batch, space, from, PAGE_KEYS);
+    List<Seen> seen = new ArrayList<>(page.keys().size());
     SequencedMap<Bytes, Long> documents = new LinkedHashMap<>();
     long pageBytes = 0;
-    for (Map.Entry<Bytes, Entry> each : entries.entrySet()) {
-      Entry entry = each.getValue();
-      seen.add(new Seen(space.slot(), each.getKey(), entry.expireAtMs()));
-      long size = KeySize.storedBytes(space, each.getKey().array(), entry);
+    for (KeySamples.Sample sample : page.keys()) {
+      seen.add(new Seen(space.slot(), sample.key(), sample.head().expireAtMs()));
+      long size = KeySize.storedBytes(space, sample);
       pageBytes += size;
-      if (entry.type() == Entry.HASH || entry.type() == Entry.JSON) {
-        documents.put(each.getKey(), size);
+      if (sample.head().type() == Entry.HASH || sample.head().type() == Entry.JSON) {
+        documents.put(sample.key(), size);
       }
     }
     pageBytes += executor.store().indexBytes(space, documents);
-    return new Page(seen, pageBytes, Optional.ofNullable(next).map(Bytes::of));
+    return new Page(seen, pageBytes, Optional.ofNullable(page.next()));
+  }
+
+  /** Takes a mean from elsewhere, until the first circle ends. */
+  void assume(double assumedBytes) {
+    meanBytes = assumedBytes;
+    isAssumed = true;
   }
 
   /** Whether {@link #meanBytes} rests on all keys. Part of a circle may have seen only one kind of them. */
-  boolean hasCircled() {
+  boolean knowsMean() {
     return meanBytes > 0;
   }
 
@@ -98,7 +97,7 @@ final class KeySweep {
   }
 
   double meanBytes() {
-    return hasCircled() ? meanBytes : (double) bytes / Math.max(1, keys);
+    return knowsMean() ? meanBytes : (double) bytes / Math.max(1, keys);
   }
 
   /** How many keys the current circle has seen. */

@@ -7,8 +7,8 @@ import io.pika.node.engine.spi.NotLeaderException;
 import io.pika.node.store.InternalKeys;
 import io.pika.node.store.SlotStatistics;
 import io.pika.node.store.WorkingSet;
-import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeyAccesses;
+import io.pika.node.store.api.KeyHead;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.TableGoneException;
@@ -34,6 +34,8 @@ final class TableEvictor implements KeyAccesses {
   private static final int MAX_EVICTIONS_PER_STEP = 256;
   /** So many keys are swept to see whether a table can be near its budget. */
   private static final int FIRST_LOOK_KEYS = 2048;
+  /** A serverless table with more keys is not swept as a whole after a wake. */
+  static final int MAX_KEYS_TO_SWEEP = 50_000;
   private static final Duration NEAR_PAUSE = Duration.ofMillis(2);
   private static final Duration FAR_PAUSE = Duration.ofMillis(20);
   private static final Duration FAILURE_PAUSE = Duration.ofMillis(200);
@@ -53,6 +55,7 @@ final class TableEvictor implements KeyAccesses {
   private volatile boolean closed;
   private volatile long estimatedBytes;
 
+  private boolean hadKeys;
   private long loggedBytes;
   /** The size at the last measurement, and everything written since. Below the target, nothing needs to be swept. */
   private long upperBoundBytes = Long.MAX_VALUE / 2;
@@ -156,23 +159,38 @@ final class TableEvictor implements KeyAccesses {
     long keys = keys(now);
     node.fit(sketch, keys);
     long target = (long) (TARGET * node.budgetOf(this));
+    if (!hadKeys && keys > MAX_KEYS_TO_SWEEP && WorkingSet.isNeeded(executor.store())) {
+      startFromMeteredSize(now, keys, target);
+    }
+    hadKeys |= keys > 0;
     noteWrites(now, target);
     estimatedBytes = (long) (keys * sweep.meanBytes());
     if (keys == 0) {
       return false;
     }
-    if (sweep.hasCircled() && estimatedBytes > target && fruitlessKeys <= keys + now.slots().size()) {
+    if (sweep.knowsMean() && estimatedBytes > target && fruitlessKeys <= keys + now.slots().size()) {
       evictSome(now, (long) Math.ceil((estimatedBytes - target) / sweep.meanBytes()),
           (double) estimatedBytes / target);
       return true;
     }
-    boolean unknown = !sweep.hasCircled() && fruitlessKeys <= 2 * (keys + now.slots().size())
+    boolean unknown = !sweep.knowsMean() && fruitlessKeys <= 2 * (keys + now.slots().size())
         && (sweep.progress() < FIRST_LOOK_KEYS || estimatedBytes > target / 2);
     if (unknown || sweep.isUnsettled() || sweepCreditBytes > Math.min(target / SAMPLES, 1 << 18)) {
       sweepPage(now);
       return true;
     }
     return false;
+  }
+
+  /**
+   * The metered size may still include keys that were evicted before the wake, so it never causes an eviction by itself. A table that
+   * seems to be above its budget is swept first.
+   */
+  private void startFromMeteredSize(EvictionRule now, long keys, long target) {
+    double metered = now.share() * (double) node.meteredBytes(table);
+    if (metered > 0 && TARGET * metered <= (double) target) {
+      sweep.assume(Math.min(metered, (double) target) / (double) keys);
+    }
   }
 
   private long keys(EvictionRule now) {
@@ -204,10 +222,10 @@ final class TableEvictor implements KeyAccesses {
         sampledKeys++;
       }
     }
-    fruitlessKeys = sampledKeys > sampledBefore && sweep.hasCircled()
+    fruitlessKeys = sampledKeys > sampledBefore && sweep.knowsMean()
         ? 0
         : fruitlessKeys + Math.max(1, page.size());
-    if (sweep.progress() == 0 && sweep.hasCircled()) {
+    if (sweep.progress() == 0 && sweep.knowsMean()) {
       upperBoundBytes = (long) (sweep.meanBytes() * keys(now));
       sweepCreditBytes = upperBoundBytes < rule.budgetBytes() / 2 ? 0 : sweepCreditBytes;
     }
@@ -274,8 +292,8 @@ final class TableEvictor implements KeyAccesses {
   }
 
   private static boolean expires(KeySpace keys, byte[] key) {
-    Entry entry = keys.find(key);
-    return entry != null && entry.expires();
+    KeyHead head = keys.findHead(key);
+    return head != null && head.expires();
   }
 
   /** A classic table is measured by its files, which keep deleted keys until a compaction. */

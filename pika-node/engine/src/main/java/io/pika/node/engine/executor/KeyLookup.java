@@ -21,6 +21,9 @@ final class KeyLookup {
   /** What value there was does not matter to them, but for some of their options. */
   static final Set<Command> OVERWRITING = EnumSet.of(Command.SET, Command.SETEX, Command.PSETEX,
       Command.MSET, Command.DEL, Command.UNLINK);
+  /** They need only the head of an entry, or its length. */
+  private static final Set<Command> INSPECTING = EnumSet.of(Command.EXISTS, Command.TOUCH, Command.TYPE,
+      Command.TTL, Command.PTTL, Command.EXPIRETIME, Command.PEXPIRETIME, Command.STRLEN);
 
   private KeyLookup() {}
 
@@ -35,7 +38,7 @@ final class KeyLookup {
     if (!(task.job() instanceof KeyHandler) || command == null) {
       return;
     }
-    boolean isRead = !OVERWRITING.contains(command);
+    boolean isRead = !OVERWRITING.contains(command) && !INSPECTING.contains(command);
     if (command.onlyKey() > 0) {
       keys.add(task.table(), task.slot(), request.arg(command.onlyKey()), isRead,
           ElementLookup.names(command, request));

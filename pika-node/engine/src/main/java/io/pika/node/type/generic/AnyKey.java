@@ -5,6 +5,7 @@ import io.pika.node.store.api.CollectionHead;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeyHead;
 import io.pika.node.store.api.KeyRange;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.collection.SortedSetLayout;
@@ -53,13 +54,13 @@ public final class AnyKey {
   private AnyKey() {}
 
   public static boolean exists(KeySpace keys, byte[] key) {
-    return keys.find(key) != null;
+    return keys.findHead(key) != null;
   }
 
   /** The type's name in Redis' words; "none" for an absent key. */
   public static String typeName(KeySpace keys, byte[] key) {
-    Entry entry = keys.find(key);
-    return entry == null ? "none" : typeName(entry.type());
+    KeyHead head = keys.findHead(key);
+    return head == null ? "none" : typeName(head.type());
   }
 
   public static String typeName(byte type) {
@@ -78,11 +79,11 @@ public final class AnyKey {
 
   /** When the key goes, Unix time in milliseconds, or {@link #STAYS}, or {@link #ABSENT}. */
   public static long expireAtMs(KeySpace keys, byte[] key) {
-    Entry entry = keys.find(key);
-    if (entry == null) {
+    KeyHead head = keys.findHead(key);
+    if (head == null) {
       return ABSENT;
     }
-    return entry.expires() ? entry.expireAtMs() : STAYS;
+    return head.expires() ? head.expireAtMs() : STAYS;
   }
 
   /** Sets when a key goes; one that has passed deletes it. False if it is not there or a condition is not met. */

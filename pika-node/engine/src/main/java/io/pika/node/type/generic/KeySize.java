@@ -5,6 +5,7 @@ import io.pika.node.store.api.CollectionHead;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeySamples;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.list.ListNames;
 import io.pika.node.type.stream.StreamRows;
@@ -34,10 +35,15 @@ public final class KeySize {
   }
 
   /** As a storage server meters it: also the overhead of each row, and the expiry index. Search indexes are not included. */
-  public static long storedBytes(KeySpace keys, byte[] key, Entry entry) {
-    boolean isListed = entry.expires() || (entry.isCollection() && entry.head().cleanup() != null);
-    return Elements.ROW_BYTES + 1 + new KeySize(keys, Elements.ROW_BYTES).of(key, entry)
-        + (isListed ? Elements.ROW_BYTES + key.length : 0);
+  public static long storedBytes(KeySpace keys, KeySamples.Sample sample) {
+    byte[] key = sample.key().array();
+    Entry entry = sample.entry();
+    boolean isListed = sample.head().expires()
+        || (entry != null && entry.isCollection() && entry.head().cleanup() != null);
+    long own = entry == null
+        ? (long) key.length + sample.valueBytes()
+        : new KeySize(keys, Elements.ROW_BYTES).of(key, entry);
+    return Elements.ROW_BYTES + 1 + own + (isListed ? Elements.ROW_BYTES + key.length : 0);
   }
 
   private long of(byte[] key, Entry entry) {

@@ -98,6 +98,10 @@ public final class Strings {
   }
 
   public int length(KeySpace keys, byte[] key) {
+    int known = keys.peekStringLength(key);
+    if (known >= 0) {
+      return known;
+    }
     OpenString string = OpenString.find(keys, key);
     return string == null ? 0 : string.length();
   }

@@ -27,11 +27,11 @@ class KeyLookupTest {
     public void refused(Verdict why) {}
   };
 
-  /** @param keys those whose values are read, and in brackets those that are only written over */
+  /** @param keys those whose values are read, and in brackets the others */
   @ParameterizedTest
   @CsvSource({"GET a,a", "SET a 1,(a)", "HGET a field,a", "MGET a b a,a b a", "MSET a 1 b 2,(a) (b)",
       "MSET a 1 b,(a)",
-      "DEL a b,(a) (b)", "EXISTS a b,a b", "RENAME a b,''", "PING,''"})
+      "DEL a b,(a) (b)", "EXISTS a b,(a) (b)", "TTL a,(a)", "STRLEN a,(a)", "RENAME a b,''", "PING,''"})
   void findsTheKeys(String command, String keys) {
     Request request = Request.of(command.split(" "));
     SlotTask task = new SlotTask(0, 0, 1, request, HANDLER, UNHEARD);

@@ -5,6 +5,7 @@ import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.store.SlotStatistics;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeyHead;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.WrappedKeySpace;
 import io.pika.proxy.protocol.Reply;
@@ -38,9 +39,26 @@ public final class CountedReads extends WrappedKeySpace {
   }
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // An argument counts once; an equal key in another argument counts again.
   public @Nullable Entry find(byte[] key) {
-    Entry found = keys.find(key);
+    return counted(key, keys.find(key));
+  }
+
+  @Override
+  public @Nullable KeyHead findHead(byte[] key) {
+    return counted(key, keys.findHead(key));
+  }
+
+  @Override
+  public int peekStringLength(byte[] key) {
+    int length = keys.peekStringLength(key);
+    if (length >= 0) {
+      counted(key, length);
+    }
+    return length;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // An argument counts once; an equal key in another argument counts again.
+  private <T> @Nullable T counted(byte[] key, @Nullable T found) {
     if (key != last) {
       last = key;
       hits += found == null ? 0 : 1;

@@ -72,6 +72,17 @@ public interface KeySpace {
   @Nullable
   Entry find(byte[] key);
 
+  /** Like {@link #find}, but need not read the value. It does not make the key's elements available. */
+  default @Nullable KeyHead findHead(byte[] key) {
+    Entry entry = find(key);
+    return entry == null ? null : new KeyHead(entry.type(), entry.expireAtMs());
+  }
+
+  /** A shortcut to the length of a live {@link Entry#STRING}, which need not read it. Negative: ask {@link #find}. */
+  default int peekStringLength(byte[] key) {
+    return -1;
+  }
+
   /** Writes a key, whatever was there before; counts it and keeps the expiry index. The elements of another
    * collection that the key had go with it. */
   void put(byte[] key, Entry entry);

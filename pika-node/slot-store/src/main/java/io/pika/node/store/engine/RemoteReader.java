@@ -26,7 +26,7 @@ public interface RemoteReader extends EngineReader {
   /**
    * The same, but within a budget it also reads what is at hand without waiting.
    *
-   * @param maxBytes a value may be cut to an entry's head if no more is wanted
+   * @param maxBytes a value may be cut to an entry's head if no more is wanted, or be replaced by an {@code EntryStub}
    */
   default byte @Nullable [] getCached(byte[] key, int maxBytes, ReadBudget budget) {
     return getCached(key);

@@ -1,6 +1,7 @@
 package io.pika.node.store.remote;
 
 import io.pika.node.storage.TableReads;
+import io.pika.node.store.format.EntryStub;
 import io.pika.node.store.format.Layout;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -22,7 +23,7 @@ final class Page {
   static final int ROW_HEADER_BYTES = 2 * Integer.BYTES;
   static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
   /** Values up to this length are never truncated. It covers the entry of any collection. */
-  static final int SHORT_VALUE_BYTES = 128;
+  static final int SHORT_VALUE_BYTES = EntryStub.MAX_WHOLE_BYTES;
   /** The objects of a page, and its entries in the index and the eviction queue. */
   private static final int OVERHEAD_BYTES = 220;
 
@@ -111,6 +112,13 @@ final class Page {
   byte[] value(int row, int maxBytes) {
     int start = valueStart(row);
     return Arrays.copyOfRange(data, start, start + Math.min(maxBytes, heldBytes(row)));
+  }
+
+  /** See {@link EntryStub}. */
+  byte[] stub(int row) {
+    return valueLength(row) <= SHORT_VALUE_BYTES
+        ? value(row, SHORT_VALUE_BYTES)
+        : EntryStub.of(value(row, Layout.HEAD_BYTES), valueLength(row));
   }
 
   private int valueStart(int row) {

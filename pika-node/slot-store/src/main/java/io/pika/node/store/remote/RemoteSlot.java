@@ -3,6 +3,7 @@ package io.pika.node.store.remote;
 import io.pika.node.storage.TableReads;
 import io.pika.node.store.engine.ReadBudget;
 import io.pika.node.store.format.CollectionIds;
+import io.pika.node.store.format.EntryStub;
 import io.pika.node.store.format.Layout;
 import java.util.HashSet;
 import java.util.Optional;
@@ -57,11 +58,12 @@ final class RemoteSlot {
     this.readAhead = new ReadAhead(cache.capacityBytes());
   }
 
-  /** Never blocks. A value may be cut to an entry's head if no more is wanted. */
+  /** Never blocks. A value may be cut to an entry's head if no more is wanted, or be replaced by an {@link EntryStub}. */
   byte @Nullable [] getCached(byte[] key, int maxBytes, ReadBudget budget) {
     Page page = cache.covering(id, key);
     int row = page == null ? -1 : page.search(key);
-    if (page == null || (row >= 0 && !page.hasValue(row, maxBytes))) {
+    boolean wantsStub = maxBytes == EntryStub.BYTES;
+    if (page == null || (row >= 0 && !page.hasValue(row, wantsStub ? Layout.HEAD_BYTES : maxBytes))) {
       return readNow(key, maxBytes, budget);
     }
     storage.hits.increment();
@@ -70,7 +72,7 @@ final class RemoteSlot {
       return null;
     }
     page.touch();
-    return page.value(row, maxBytes);
+    return wantsStub ? page.stub(row) : page.value(row, maxBytes);
   }
 
   /**
@@ -81,7 +83,10 @@ final class RemoteSlot {
     if (!storage.isLocal() || !budget.allowsRead()) {
       throw storage.miss();
     }
-    return Page.valueOrHead(storage.getNow(at(), key, Math.max(maxBytes, Page.SHORT_VALUE_BYTES), budget));
+    TableReads.Row row = storage.getNow(at(), key, Math.max(maxBytes, Page.SHORT_VALUE_BYTES), budget);
+    return maxBytes == EntryStub.BYTES && row != null && row.isTruncated()
+        ? EntryStub.of(row.value(), row.valueLength())
+        : Page.valueOrHead(row);
   }
 
   /** Whether the cache has all that a read of up to so many bytes would keep. Of a longer value, that is the head. */

@@ -9,6 +9,7 @@ import io.pika.node.store.engine.EngineIterator;
 import io.pika.node.store.engine.LongValueException;
 import io.pika.node.store.engine.LongValueMemory;
 import io.pika.node.store.engine.RemoteReader;
+import io.pika.node.store.format.EntryStub;
 import io.pika.node.store.format.Layout;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,6 +76,9 @@ public final class Fetcher implements AutoCloseable {
     boolean isWhole() { return maxValueBytes == Integer.MAX_VALUE; }
 
     byte[] value(EngineIterator iterator) {
+      if (maxValueBytes == EntryStub.BYTES) {
+        return SlotCursor.stub(iterator);
+      }
       return isWhole() ? iterator.value() : iterator.value(maxValueBytes);
     }
   }

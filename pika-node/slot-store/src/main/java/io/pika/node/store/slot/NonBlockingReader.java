@@ -6,6 +6,7 @@ import io.pika.node.store.engine.EngineIterator;
 import io.pika.node.store.engine.KeyReader;
 import io.pika.node.store.engine.ReadBudget;
 import io.pika.node.store.engine.RemoteReader;
+import io.pika.node.store.format.EntryStub;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memtable.Memtable;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,11 @@ public final class NonBlockingReader implements KeyReader {
   /** An entry that may be cut, and then has exactly {@link Layout#HEAD_BYTES}. */
   public byte @Nullable [] getHead(byte[] key) {
     return get(key, Layout.HEAD_BYTES);
+  }
+
+  /** An entry or its {@link EntryStub}. A miss is not fetched. */
+  byte @Nullable [] getCachedStub(byte[] key) {
+    return engine.getCached(key, EntryStub.BYTES, budget);
   }
 
   @SuppressWarnings("ReferenceEquality") // DELETED is a sentinel array.

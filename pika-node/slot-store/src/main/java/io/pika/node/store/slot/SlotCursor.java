@@ -4,6 +4,7 @@ import io.pika.node.store.cache.SlotRangeCache;
 import io.pika.node.store.engine.EngineIterator;
 import io.pika.node.store.engine.EngineSnapshot;
 import io.pika.node.store.engine.KeyReader;
+import io.pika.node.store.format.EntryStub;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memtable.Memtable;
 import io.pika.node.store.memtable.MemtableCursor;
@@ -38,6 +39,7 @@ public final class SlotCursor implements AutoCloseable {
   private byte @Nullable [] buffered;
   /** How many it has passed that the write tier says are deleted. */
   private int deleted;
+  private boolean wantsStubs;
   private byte[] key = Layout.NO_VALUE;
   private byte[] value = Layout.NO_VALUE;
 
@@ -64,6 +66,16 @@ public final class SlotCursor implements AutoCloseable {
         slot.isStored()
             ? new CachingIterator(meter, slot, base, all, SlotRangeCache.Region.HEADS)
             : EngineIterator.EMPTY);
+  }
+
+  /** Over keys. A long value may be an {@link EntryStub}. */
+  public static SlotCursor ofStubs(WorkMeter meter, SlotState slot, KeyReader base) {
+    SlotCursor cursor = new SlotCursor(meter, slot, Layout.META_FROM, Layout.META_TO,
+        slot.isStored()
+            ? base.iterate(slot.prefix(), Layout.META_FROM, Layout.META_TO, EntryStub.BYTES)
+            : EngineIterator.EMPTY);
+    cursor.wantsStubs = true;
+    return cursor;
   }
 
   public SlotCursor(WorkMeter meter, SlotState slot, EngineSnapshot snapshot, byte[] from, byte[] to) {
@@ -147,7 +159,7 @@ public final class SlotCursor implements AutoCloseable {
       flushingNext = flushing.higher(least);
     }
     if ((sources & BASE) != 0) {
-      found = found == null ? base.value() : found;
+      found = found == null ? baseValue() : found;
       nextOfBase(least, found);
     }
     if (found == null || found == Memtable.DELETED) {
@@ -175,6 +187,18 @@ public final class SlotCursor implements AutoCloseable {
     return end == null && slot.flushing() != null ? slot.flushing().coveredTo(at) : end;
   }
 
+  private byte[] baseValue() {
+    return wantsStubs ? stub(base) : base.value();
+  }
+
+  /** The entry at an iterator, or an {@link EntryStub} if that is long. */
+  static byte[] stub(EngineIterator at) {
+    int length = at.valueLength();
+    return length <= EntryStub.MAX_WHOLE_BYTES
+        ? at.value()
+        : EntryStub.of(at.value(Layout.HEAD_BYTES), length);
+  }
+
   private void readBase() {
     baseNext = base.valid() ? base.key() : null;
   }
@@ -186,7 +210,7 @@ public final class SlotCursor implements AutoCloseable {
       return false;
     }
     key = found;
-    value = buffered == null ? base.value() : buffered;
+    value = buffered == null ? baseValue() : buffered;
     meter.bytes(value.length);
     return true;
   }

@@ -1,9 +1,11 @@
 package io.pika.node.store.slot;
 
+import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.cache.CachedRange;
 import io.pika.node.store.cache.RowCache;
 import io.pika.node.store.cache.SlotRangeCache;
 import io.pika.node.store.engine.KeyReader;
+import io.pika.node.store.format.EntryStub;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memtable.Memtable;
@@ -73,6 +75,29 @@ public final class SlotLookup {
   /** Like {@link #read}, but may return only the entry's header, which is all that an overwrite needs. */
   public static byte @Nullable [] readHead(SlotState slot, HashedKey key, KeyReader engine) {
     return read(slot, key, engine, Layout.HEAD_BYTES);
+  }
+
+  /** Like {@link #read}, but may return an {@link EntryStub} in place of fetching a long entry. */
+  public static byte @Nullable [] readStub(SlotState slot, HashedKey key, KeyReader engine) {
+    if (!(engine instanceof NonBlockingReader remote) || !slot.isStored() || slot.isInLayers(key)) {
+      return read(slot, key, engine);
+    }
+    byte[] known = slot.reads().get(key, Integer.MAX_VALUE);
+    if (known != null) {
+      return known == RowCache.ABSENT ? null : known;
+    }
+    byte[] prefixed = Layout.key(slot.prefix(), key.bytes());
+    try {
+      byte[] found = remote.getCachedStub(prefixed);
+      if (found == null || !EntryStub.isStub(found)) {
+        slot.reads().put(key.bytes(), found, Integer.MAX_VALUE);
+      }
+      return found;
+    } catch (CacheMissException _) {
+      // Fetching the head caches the length for the next attempt. If the cache loses it, only the whole entry tells.
+      byte[] head = remote.getHead(prefixed);
+      return head == null || head.length != Layout.HEAD_BYTES ? head : read(slot, key, engine);
+    }
   }
 
   private static byte @Nullable [] read(SlotState slot, HashedKey key, KeyReader engine, int maxBytes) {

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -46,12 +47,16 @@ final class Activation implements AutoCloseable {
 
   /** Runs a command, again after each miss, without shipping its record. */
   <T> T execute(int slot, Function<KeySpace, T> command) {
+    return executeInBatch(slot, (_, keys) -> command.apply(keys));
+  }
+
+  <T> T executeInBatch(int slot, BiFunction<Batch, KeySpace, T> command) {
     int stripe = store.locks().stripe(TABLE, slot);
     return WorkingSet.retry(store, batches -> {
       store.locks().lock(stripe);
       Batch batch = batches.get();
       try {
-        T result = command.apply(batch.begin(TABLE, slot, 1));
+        T result = command.apply(batch, batch.begin(TABLE, slot, 1));
         batch.end();
         batch.commit();
         return result;
