@@ -50,7 +50,7 @@ public final class BlockStore {
   }
 
   /** The copies are keyed by their originals, which were found missing. */
-  private record Shared(ObjectStore objects, DiskCache cache, MemoryCache indexPages, MemoryCache chunks,
+  private record Shared(ObjectStore objects, DiskCache cache, MemoryCache.Shares memory,
       Executor prefetch,
       Map<Integer, TableUsage> tables, Cache<String, String> copies, @Nullable OpenFiles storeFiles) {}
 
@@ -83,7 +83,7 @@ public final class BlockStore {
    */
   public BlockStore(ObjectStore objects, DiskCache cache, long memoryBytes, Executor prefetch,
       @Nullable OpenFiles storeFiles) {
-    this(new Shared(objects, cache, new MemoryCache(memoryBytes / 6 * 5), new MemoryCache(memoryBytes / 6),
+    this(new Shared(objects, cache, MemoryCache.Shares.of(memoryBytes),
         prefetch, new ConcurrentHashMap<>(),
         Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_REMEMBERED_COPIES).build(), storeFiles),
         new BlockFormats(KeySource.NONE, () -> FeatureLevel.MAX, new BlockCodecs(), cache::newSpool),
@@ -169,11 +169,11 @@ public final class BlockStore {
   }
 
   public MemoryCache indexPages() {
-    return shared.indexPages();
+    return shared.memory().indexPages();
   }
 
   public MemoryCache chunks() {
-    return shared.chunks();
+    return shared.memory().chunks();
   }
 
   /** Whether a chunk can probably be read without a request. */

@@ -33,7 +33,7 @@ public final class BloomFilter {
     byte[] filter = new byte[Math.max(MIN_BYTES, Math.ceilDiv(hashes.length * BITS_PER_KEY, Byte.SIZE))];
     for (int hash : hashes) {
       for (int probe = 0; probe < PROBES; probe++) {
-        int bit = bit(hash, probe, filter);
+        int bit = bit(hash, probe, filter.length);
         filter[bit / Byte.SIZE] |= (byte) (1 << (bit % Byte.SIZE));
       }
     }
@@ -42,18 +42,23 @@ public final class BloomFilter {
 
   /** An empty filter matches everything. */
   public static boolean mayContain(byte[] filter, int hash) {
-    for (int probe = 0; probe < PROBES && filter.length > 0; probe++) {
-      int bit = bit(hash, probe, filter);
-      if ((filter[bit / Byte.SIZE] & (1 << (bit % Byte.SIZE))) == 0) {
+    return mayContain(filter, 0, filter.length, hash);
+  }
+
+  /** For a filter that is part of an array. */
+  static boolean mayContain(byte[] bytes, int from, int length, int hash) {
+    for (int probe = 0; probe < PROBES && length > 0; probe++) {
+      int bit = bit(hash, probe, length);
+      if ((bytes[from + bit / Byte.SIZE] & (1 << (bit % Byte.SIZE))) == 0) {
         return false;
       }
     }
     return true;
   }
 
-  private static int bit(int hash, int probe, byte[] filter) {
+  private static int bit(int hash, int probe, int filterBytes) {
     long mixed = ((long) hash * PROBES + probe) * MULTIPLIER;
     return (int) Math.unsignedMultiplyHigh((mixed ^ (mixed >>> 32)) * MULTIPLIER,
-        (long) filter.length * Byte.SIZE);
+        (long) filterBytes * Byte.SIZE);
   }
 }

@@ -2,8 +2,7 @@ package io.pika.node.storage.image;
 
 import io.pika.node.storage.entry.Keys;
 import io.pika.node.storage.entry.SlotKey;
-import java.util.Arrays;
-import java.util.List;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,29 +11,35 @@ import org.jspecify.annotations.Nullable;
  */
 final class Fences {
   private static final int MAX_SLOT = 0xffff;
+  /** This object, and the headers and padding of its arrays. */
+  private static final int OBJECT_BYTES = 72;
 
-  private final List<IndexEntry> entries;
+  private final IndexNode page;
   /**
    * What the middle last keys begin with; a few at the ends often belong to another region. Null if they are in several slots, and the slot
    * is then a part of each word.
    */
-  private final @Nullable SlotKey prefix;
+  private final byte @Nullable [] prefix;
+  private final int prefixSlot;
   private final long[] words;
 
-  Fences(List<IndexEntry> entries) {
-    this.entries = entries;
-    int margin = entries.size() < 4 ? 0 : Math.ceilDiv(entries.size(), 16);
-    prefix = entries.isEmpty()
-        ? null
-        : commonPrefix(entries.get(margin), entries.get(entries.size() - 1 - margin));
-    words = entries.stream().mapToLong(entry -> word(entry.last())).toArray();
+  Fences(IndexNode page) {
+    this.page = page;
+    int size = page.size();
+    int margin = size < 4 ? 0 : Math.ceilDiv(size, 16);
+    SlotKey first = size == 0 ? SlotKey.MIN : page.last(margin);
+    prefix = size == 0 ? null : commonPrefix(first, page.last(size - 1 - margin));
+    prefixSlot = first.slot();
+    words = new long[size];
+    for (int i = 0; i < size; i++) {
+      words[i] = word(page.last(i));
+    }
   }
 
-  private static @Nullable SlotKey commonPrefix(IndexEntry first, IndexEntry last) {
-    int differsAt = Arrays.mismatch(first.lastKey(), last.lastKey());
-    return first.lastSlot() == last.lastSlot()
-        ? SlotKey.of(first.lastSlot(),
-            Arrays.copyOf(first.lastKey(), differsAt < 0 ? first.lastKey().length : differsAt))
+  private static byte @Nullable [] commonPrefix(SlotKey first, SlotKey last) {
+    int differsAt = first.key().mismatch(last.key());
+    return first.slot() == last.slot()
+        ? Keys.copy(differsAt < 0 ? first.key() : first.key().slice(0, differsAt))
         : null;
   }
 
@@ -43,11 +48,21 @@ final class Fences {
     if (prefix == null) {
       return key.slot() >= MAX_SLOT ? -1 : (long) key.slot() << 48 | Keys.word(key.key(), 0) >>> 16;
     }
-    int prefixBytes = prefix.key().limit();
-    int order = key.slot() == prefix.slot()
-        ? Keys.compareStart(key.key(), prefix.key())
-        : key.slot() - prefix.slot();
-    return order == 0 ? Keys.word(key.key(), prefixBytes) : order < 0 ? 0 : -1;
+    int order = key.slot() == prefixSlot
+        ? compareStart(key.key(), prefix, 0, prefix.length)
+        : key.slot() - prefixSlot;
+    return order == 0 ? Keys.word(key.key(), prefix.length) : order < 0 ? 0 : -1;
+  }
+
+  /** {@link Keys#compareStart} for a prefix that is part of an array. */
+  static int compareStart(ByteBuffer key, byte[] bytes, int from, int length) {
+    int common = Math.min(length, key.limit());
+    for (int at = 0; at < common; at++) {
+      if (key.get(at) != bytes[from + at]) {
+        return Byte.compareUnsigned(key.get(at), bytes[from + at]);
+      }
+    }
+    return common == length ? 0 : -1;
   }
 
   /** The number of entries whose bound is below a key. That is exact if the key {@link Keys#isNeverAmbiguous}. */
@@ -57,12 +72,16 @@ final class Fences {
     for (int high = words.length; low < high;) {
       int middle = (low + high) >>> 1;
       int order = Long.compareUnsigned(words[middle], word);
-      if (order < 0 || (order == 0 && entries.get(middle).last().compareTo(key) < 0)) {
+      if (order < 0 || (order == 0 && page.endsBefore(middle, key))) {
         low = middle + 1;
       } else {
         high = middle;
       }
     }
     return low;
+  }
+
+  int heapBytes() {
+    return OBJECT_BYTES + words.length * Long.BYTES + (prefix == null ? 0 : prefix.length);
   }
 }

@@ -68,7 +68,7 @@ public final class ImageReader {
         continue;
       }
       LayerReader reader = new LayerReader(blocks, layer, Access.POINT, prefetch);
-      if (mayAffect(reader, target, target, hash)) {
+      if (reader.mayAffect(target, target, hash)) {
         LayerSource source = new LayerSource(reader, Scan.ALL, Access.POINT, 0, maxValueBytes);
 
         EntryKind kind = lookUp(source, target);
@@ -159,7 +159,7 @@ public final class ImageReader {
     for (Layer layer : layers) {
       LayerReader reader = new LayerReader(blocks, layer, Access.POINT, prefetch);
       if (!filtered
-          || mayAffect(reader, scan.from(), scan.to(), BloomFilter.collectionHash(scan.from().key()))) {
+          || reader.mayAffect(scan.from(), scan.to(), BloomFilter.collectionHash(scan.from().key()))) {
         relevant.add(reader);
       }
     }
@@ -239,13 +239,6 @@ public final class ImageReader {
 
   private LayerReader open(Layer layer) {
     return new LayerReader(blocks, layer, Access.POINT);
-  }
-
-  /** One chunk decides: a range that extends past it includes its last key. */
-  private static boolean mayAffect(LayerReader layer, SlotKey from, SlotKey to, int hash)
-      throws StorageException {
-    IndexEntry chunk = layer.chunkFrom(from);
-    return chunk != null && (chunk.mayContain(to, hash) || chunk.mayDelete(from, to));
   }
 
   /** At the first index page that a read misses, loads those of all layers for its key. */

@@ -3,7 +3,6 @@ package io.pika.node.storage.image;
 import com.google.protobuf.ByteString;
 import io.pika.core.rpc.StorageProto.BlockRef;
 import io.pika.core.rpc.StorageProto.ChunkRef;
-import io.pika.core.rpc.StorageProto.IndexPageRef;
 import io.pika.core.rpc.StorageProto.RangeDeletes;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.entry.Entry;
@@ -11,24 +10,10 @@ import io.pika.node.storage.entry.Keys;
 import io.pika.node.storage.entry.SlotKey;
 import org.jspecify.annotations.Nullable;
 
-/** A chunk or a lower index page, in less memory than its message takes. The keys are bounds: see {@link Keys#mayBeCut}. */
+/** A chunk or a lower index page, copied out of its {@link IndexNode}. The keys are bounds: see {@link Keys#mayBeCut}. */
 @SuppressWarnings("ArrayRecordComponent") // Entries are compared by their block.
 record IndexEntry(BlockRef block, int firstSlot, byte[] firstKey, int lastSlot, byte[] lastKey, long rawBytes,
     byte[] filter, boolean hasTombstones, @Nullable RangeDeletes rangeDeletes, byte[] sections) {
-  private static final int OBJECT_BYTES = 192;
-
-  static IndexEntry of(ChunkRef chunk, BlockRef block) {
-    return new IndexEntry(block, chunk.getSlot(), chunk.getFirstKey().toByteArray(), chunk.getSlot(),
-        chunk.getLastKey().toByteArray(), chunk.getRawBytes(), chunk.getFilter().toByteArray(),
-        chunk.getHasTombstones(), chunk.hasRangeDeletes() ? chunk.getRangeDeletes() : null,
-        chunk.getSections().toByteArray());
-  }
-
-  static IndexEntry of(IndexPageRef page, BlockRef block) {
-    return new IndexEntry(block, page.getSlot(), page.getFirstKey().toByteArray(), page.getLastSlot(),
-        page.getLastKey().toByteArray(), page.getRawBytes(), new byte[0], false, null, new byte[0]);
-  }
-
   ChunkRef toChunkRef() {
     ChunkRef.Builder chunk = ChunkRef.newBuilder().setBlock(block).setSlot(firstSlot)
         .setFirstKey(ByteString.copyFrom(firstKey)).setLastKey(ByteString.copyFrom(lastKey))
@@ -56,6 +41,11 @@ record IndexEntry(BlockRef block, int firstSlot, byte[] firstKey, int lastSlot, 
 
   boolean deletedAfter() {
     return rangeDeletes != null && rangeDeletes.getAfter();
+  }
+
+  /** Whether the chunk may have an entry with a hash, or a deleted gap, in [from, to]. */
+  boolean mayAffect(SlotKey from, SlotKey to, int hash) {
+    return mayContain(to, hash) || mayDelete(from, to);
   }
 
   /** Whether the chunk may have an entry with a hash, at or before a key. */
@@ -89,10 +79,5 @@ record IndexEntry(BlockRef block, int firstSlot, byte[] firstKey, int lastSlot, 
       bytes += entry.rawBytes();
     }
     return bytes == rawBytes && !chunk.entry(chunk.size() - 1).key().isAfter(last());
-  }
-
-  int heapBytes() {
-    return OBJECT_BYTES + firstKey.length + lastKey.length + filter.length + sections.length
-        + (rangeDeletes == null ? 0 : OBJECT_BYTES + rangeDeletes.getSerializedSize());
   }
 }

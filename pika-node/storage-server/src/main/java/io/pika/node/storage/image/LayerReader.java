@@ -3,7 +3,6 @@ package io.pika.node.storage.image;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Parser;
 import io.pika.core.rpc.StorageProto.BlockRef;
-import io.pika.core.rpc.StorageProto.IndexPage;
 import io.pika.core.rpc.StorageProto.Layer;
 import io.pika.core.rpc.StorageProto.Pack;
 import io.pika.core.rpc.StorageProto.PackList;
@@ -24,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class LayerReader {
   /** From about this size, a layer's index has pages below its root, whatever the size of its values. */
   private static final long LARGE_RAW_BYTES = 32 << 20;
+  /** A reader that does not fill the caches holds its last download of index pages, and a merge has a reader for each layer. */
+  private static final int MAX_UNCACHED_BYTES = 128 << 10;
 
   /** Called before an index page is read. */
   interface MissListener {
@@ -35,6 +36,8 @@ final class LayerReader {
   private final BlockReader reader;
   private final Layer layer;
   private final Access indexAccess;
+  /** Made at the first miss. It is not the reader of chunks, whose downloads would displace the adjacent pages. */
+  private @Nullable BlockReader pageReader;
 
   LayerReader(BlockStore blocks, Layer layer, Access indexAccess) {
     this(blocks, layer, indexAccess, () -> {});
@@ -49,7 +52,11 @@ final class LayerReader {
   }
 
   IndexNode root() throws StorageException {
-    return layer.hasUnlayered() ? IndexNode.rootOf(layer.getUnlayered()) : page(layer.getRoot(), rootRange());
+    if (layer.hasUnlayered()) {
+      return IndexNode.rootOf(layer.getUnlayered());
+    }
+    IndexNode cached = cachedPage(layer.getRoot());
+    return cached != null ? cached : page(layer.getRoot(), rootRange());
   }
 
   /** The key from which the layer counts; null if that is the start. What the index has before it may be deleted. */
@@ -60,12 +67,18 @@ final class LayerReader {
 
   boolean isLarge() { return layer.getRawBytes() >= LARGE_RAW_BYTES; }
 
-  /** The last batch of index pages lies just before the root, so one GET loads both. */
+  /** The last batch of index pages lies just before the root, so one GET loads both. Before version 4, the root does not give its size. */
   private BlockReader.Range rootRange() {
     BlockReader.Range root = BlockReader.Range.of(layer.getRoot());
-    return isLarge() && indexAccess.fillsCache()
+    return isLarge() && indexAccess.fillsCache() && layer.getRoot().getIndexBytesBefore() == 0
         ? new BlockReader.Range(Math.max(0, root.from() - IndexWriter.BATCH_BYTES), root.to())
         : root;
+  }
+
+  /** Like {@link #page} of the entry's block, but a cached page costs neither an allocation nor a hash. */
+  IndexNode child(IndexNode parent, int index) throws StorageException {
+    IndexNode cached = indexAccess == Access.VERIFY ? null : parent.cachedChild(index, blocks.indexPages());
+    return cached != null ? cached : page(parent.block(index));
   }
 
   IndexNode page(BlockRef block) throws StorageException {
@@ -94,38 +107,60 @@ final class LayerReader {
   }
 
   private IndexNode readPage(BlockRef block, BlockReader.Range range) throws StorageException {
-    return IndexNode.of(message(Block.INDEX, block, range, IndexPage.parser()));
+    if (pageReader == null) {
+      pageReader = blocks.newReader();
+    }
+    try (Spool raw = blocks.newSpool()) {
+      pageReader.read(Block.INDEX, block, withAdjacentPages(block, range), indexAccess, raw);
+      return IndexNode.parse(Keys.copy(raw.content()), block.getObject());
+    }
   }
 
-  /** The first chunk that is not entirely before a key, or null. A hot path: a lookup does this in every layer. */
+  /** This matters only for a download. A local read takes just the page. */
+  private BlockReader.Range withAdjacentPages(BlockRef page, BlockReader.Range range) {
+    long from = Math.min(range.from(), page.getOffset() - page.getIndexBytesBefore());
+    long to = Math.max(range.to(), page.getOffset() + page.getLength() + page.getIndexBytesAfter());
+    return from >= 0 && to - from <= (indexAccess.fillsCache() ? BlockReader.MAX_GET_BYTES : MAX_UNCACHED_BYTES)
+        ? new BlockReader.Range(from, to)
+        : range;
+  }
+
+  /** The first chunk that is not entirely before a key, or null. */
   @Nullable
   IndexEntry chunkFrom(SlotKey key) throws StorageException {
-    if (Keys.isNeverAmbiguous(key.key())) {
-      IndexNode root = root();
-      int at = root.fences().countBefore(key);
-      if (at == root.entries().size()) {
-        return null;
-      }
-      for (IndexNode node = root; at < node.entries().size(); at = node.fences().countBefore(key)) {
-        if (node.isLeaf()) {
-          return node.entries().get(at);
-        }
-        node = page(node.entries().get(at).block());
-      }
-    }
     return new IndexCursor(this, Scan.ALL).seek(key);
+  }
+
+  /**
+   * Whether the layer may have an entry with a hash, or a deleted gap, in [from, to], which is one key or part of one collection. One chunk
+   * decides: a range that extends past it includes its last key. A hot path: a lookup does this in every layer.
+   */
+  boolean mayAffect(SlotKey from, SlotKey to, int hash) throws StorageException {
+    IndexNode node = root();
+    int at = node.fences().countBefore(from);
+    if (at == node.size() && node.isExact(at, from)) {
+      return false;
+    }
+    while (at < node.size() && node.isExact(at, from)) {
+      if (node.isLeaf()) {
+        return node.mayAffect(at, from, to, hash);
+      }
+      node = child(node, at);
+      at = node.fences().countBefore(from);
+    }
+    IndexEntry chunk = chunkFrom(from);
+    return chunk != null && chunk.mayAffect(from, to, hash);
   }
 
   /** Whether the index pages above a key are in memory. A hint: it ignores that bounds may be cut. */
   boolean hasCachedPath(SlotKey key) {
     IndexNode node = blocks.indexPages().find(layer.getRoot(), IndexNode.class);
     while (node != null && !node.isLeaf()) {
-      int low = node.fences().countBefore(key);
-
-      if (low == node.entries().size()) {
+      int at = node.fences().countBefore(key);
+      if (at == node.size()) {
         return true;
       }
-      node = blocks.indexPages().find(node.entries().get(low).block(), IndexNode.class);
+      node = node.cachedChild(at, blocks.indexPages());
     }
     return node != null;
   }

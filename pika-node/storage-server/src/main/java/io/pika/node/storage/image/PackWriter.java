@@ -47,6 +47,10 @@ final class PackWriter implements AutoCloseable {
     return content.size();
   }
 
+  boolean writesSections() {
+    return blocks.writesSections();
+  }
+
   boolean canReuse(BlockRef block) {
     return packs.containsKey(block.getObject());
   }

@@ -2,6 +2,8 @@ package io.pika.node.storage.read;
 
 import static java.util.Objects.requireNonNull;
 
+import io.pika.core.rpc.StorageProto.Image;
+import io.pika.core.rpc.StorageProto.Layer;
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.core.rpc.StorageProto.SlotCheckpoint;
 import io.pika.node.storage.StorageException;
@@ -12,6 +14,7 @@ import io.pika.node.storage.cache.TableUsage;
 import io.pika.node.storage.file.ReadMode;
 import io.pika.node.storage.format.ChangeRows;
 import io.pika.node.storage.image.ImageReader;
+import io.pika.node.storage.image.Images;
 import io.pika.node.storage.table.RecordChain;
 import io.pika.node.storage.table.RetainedLog;
 import io.pika.node.storage.table.StoredTable;
@@ -29,6 +32,8 @@ public final class TableReader implements AutoCloseable {
   private static final int PARALLEL_GETS = 8;
   /** A follower does not index a log that grows by more between two calls: a fold will replace it soon. */
   private static final long MAX_FOLLOWED_BYTES = 2 << 20;
+  /** The data whose index a wake loads in advance. More would take long, and evict the pages of other tables. */
+  private static final long MAX_WARMED_RAW_BYTES = 1 << 30;
 
   private interface Read<T> {
     T run(Manifest manifest) throws StorageException;
@@ -182,9 +187,21 @@ public final class TableReader implements AutoCloseable {
     });
   }
 
-  /** Loads the image's index, so that a cold read downloads only its chunk. */
+  /** Loads the index of the image's newest layers, so that a cold read downloads only its chunk. */
   public void warmIndex(long offset) throws StorageException {
-    new ImageReader(blocks, manifests.at(table.get(), offset).getImage()).warm();
+    new ImageReader(blocks, newestLayers(manifests.at(table.get(), offset).getImage()))
+        .warm();
+  }
+
+  /** Leaves out the layers that do not fit the limit. */
+  static Image newestLayers(Image image) {
+    Image.Builder newest = Image.newBuilder();
+    for (Layer layer : Images.layers(image)) {
+      if (newest.getRawBytes() + layer.getRawBytes() <= MAX_WARMED_RAW_BYTES) {
+        newest.addLayers(layer).setRawBytes(newest.getRawBytes() + layer.getRawBytes());
+      }
+    }
+    return newest.build();
   }
 
   /** Starts on the index of a large image, while the node that has attached prepares its first read. */

@@ -277,7 +277,7 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
     }
   }
 
-  /** After the reply. Only a server that has shown to be cold loads the whole index. */
+  /** After the reply. Only a server that has shown to be cold loads index pages in advance. */
   private static void warmIndex(OpenTables.Handle table, ReadHeader header, boolean cached) {
     try {
       if (header.getOperation() == ReadOperation.READ_ATTACH) {

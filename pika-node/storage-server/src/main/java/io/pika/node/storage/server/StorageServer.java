@@ -127,7 +127,7 @@ public final class StorageServer implements Role {
     cache = new DiskCache(cacheFiles, options.cacheBytes(), options.placement(),
         () -> FreeSpace.of(options.directory()), new DiskCache.Recovery(source, recovering));
     var context = new StoredTable.Context(options.clusterId(),
-        new BlockStore(objects, cache, Math.min(options.cacheBytes(), Runtime.getRuntime().maxMemory() / 6),
+        new BlockStore(objects, cache, Math.min(options.cacheBytes(), Runtime.getRuntime().maxMemory() / 5),
             Pools.sharedFairly(prefetch, PREFETCH_THREADS), storeFiles).withKeys(options.keys())
             .atLevel(() -> options.topology().config().featureLevel())
             .replicaWhile(() -> options.topology().config().role().kind() == RegionRole.Kind.STANDBY),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.pika.core.rpc.StorageProto.BlockRef;
 import io.pika.core.rpc.StorageProto.ChunkRef;
+import io.pika.core.rpc.StorageProto.IndexPage;
 import io.pika.node.storage.entry.Keys;
 import io.pika.node.storage.entry.SlotKey;
 import java.util.ArrayList;
@@ -31,7 +32,8 @@ class FencesPropertyTest {
       int outlierPercent = List.of(0, 5, 50).get(page % 3);
       List<SlotKey> lastKeys = Stream.generate(() -> key(slot, prefix, outlierPercent))
           .limit(random.nextInt(page % 2 == 0 ? 6 : 150)).distinct().sorted().toList();
-      Fences fences = new Fences(lastKeys.stream().map(FencesPropertyTest::chunkEndingAt).toList());
+      Fences fences = IndexNode.of(IndexPage.newBuilder()
+          .addAllChunks(lastKeys.stream().map(FencesPropertyTest::chunkEndingAt).toList()).build()).fences();
 
       List<SlotKey> targets = new ArrayList<>(lastKeys);
       Stream.generate(() -> key(slot, prefix, 30)).limit(100).forEach(targets::add);
@@ -64,8 +66,8 @@ class FencesPropertyTest {
     return key;
   }
 
-  private static IndexEntry chunkEndingAt(SlotKey last) {
-    return IndexEntry.of(ChunkRef.newBuilder().setSlot(last.slot())
-        .setLastKey(ByteString.copyFrom(Keys.copy(last.key()))).build(), BlockRef.getDefaultInstance());
+  private static ChunkRef chunkEndingAt(SlotKey last) {
+    return ChunkRef.newBuilder().setBlock(BlockRef.newBuilder().setObject("1.pack")).setSlot(last.slot())
+        .setLastKey(ByteString.copyFrom(Keys.copy(last.key()))).build();
   }
 }
