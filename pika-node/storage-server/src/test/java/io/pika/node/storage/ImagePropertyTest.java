@@ -90,7 +90,7 @@ class ImagePropertyTest {
     int to = random.nextInt(from, layers) + 1;
     return image.getLayersList().subList(from, to).stream().allMatch(layer -> layer.getMerge() == 0)
         ? Optional.of(new LayerMerge(image, from, to))
-        : Optional.empty();
+        : Optional.of(new LayerMerge(image, 0, layers)).filter(_ -> random.nextInt(3) == 0);
   }
 
   /** A step lists exactly the objects that the image loses. */

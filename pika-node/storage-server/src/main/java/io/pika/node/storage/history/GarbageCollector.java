@@ -28,6 +28,8 @@ public final class GarbageCollector {
   private static final Logger LOG = LoggerFactory.getLogger(GarbageCollector.class);
   private static final int BATCH_OBJECTS = 1000;
   private static final int BATCH_MANIFESTS = 32;
+  /** Only a sweep finds a pack that a paused server has uploaded after the collection of its number. */
+  private static final int MANIFESTS_PER_SWEEP = 65_536;
   /** A drop takes turns with the uploads of other tables. */
   private static final int MAX_REQUESTS_PER_DROP = 128;
   /** How many single deletes a full batch counts as. */
@@ -54,15 +56,18 @@ public final class GarbageCollector {
   }
 
   /**
-   * Deletes the history that the head has given up, and what crashed uploads left in that time. It examines only what was written or
-   * retired then, so its cost does not grow with the table.
+   * Deletes the history that the head has given up, and what crashed uploads left in that time. In a table with partitioned layers it
+   * examines only what was written or retired then, so its cost does not grow with the table.
    */
   public boolean collect(String prefix, Manifest head) throws StorageException {
     deletesLeft = Integer.MAX_VALUE;
     Manifests manifests = new Manifests(blocks, prefix);
     Manifest oldest = manifests.oldestRetained(head);
+    List<ArchivedManifest> expired = ManifestContents.partitionedLayers(oldest).isEmpty() ? List.of() : expired(manifests, head);
+    if (expired.isEmpty() || expired.getFirst().number() / MANIFESTS_PER_SWEEP != oldest.getNumber() / MANIFESTS_PER_SWEEP) {
+      return sweepLive(prefix, head, oldest);
+    }
     ReachableObjects live = new ReachableObjects(blocks, manifests, oldest);
-    List<ArchivedManifest> expired = expired(manifests, head);
     // What follows the last one of a full page is not known yet.
     int count = Math.min(expired.size(), Listing.PAGE_KEYS - 1);
     for (int from = 0; from < count; from += BATCH_MANIFESTS) {
@@ -71,7 +76,7 @@ public final class GarbageCollector {
           ? Candidates.of(manifests, expired.subList(from, to), expired.get(to))
           : Candidates.of(manifests, expired.subList(from, to), oldest);
       if (candidates.isEmpty()) {
-        return sweepLive(prefix, head);
+        return sweepLive(prefix, head, oldest);
       }
       long settledBelow = ManifestContents.settledBelow(oldest);
       if (!deleteData(prefix, candidates.get().listFrom(), Math.min(settledBelow, candidates.get().listTo()), live::removeFrom)
@@ -82,7 +87,7 @@ public final class GarbageCollector {
       }
       deleteExpired(prefix, expired.subList(from, to));
     }
-    return expired.isEmpty() ? releaseLinks(prefix, live.owners()) : count == expired.size();
+    return count == expired.size();
   }
 
   /** Like {@link #collect}, but examines all the table's objects. */
@@ -116,8 +121,11 @@ public final class GarbageCollector {
 
   /** An object never returns to a table, so an older one is reachable only if the oldest retained manifest reaches it. */
   private boolean sweepLive(String prefix, Manifest head) throws StorageException {
+    return sweepLive(prefix, head, new Manifests(blocks, prefix).oldestRetained(head));
+  }
+
+  private boolean sweepLive(String prefix, Manifest head, Manifest oldest) throws StorageException {
     Manifests manifests = new Manifests(blocks, prefix);
-    Manifest oldest = manifests.oldestRetained(head);
     ReachableObjects live = new ReachableObjects(blocks, manifests, oldest);
     if (!deleteData(prefix, 0, ManifestContents.settledBelow(oldest), live::removeFrom) || !releaseLinks(prefix, live.owners())) {
       return false;
@@ -147,8 +155,21 @@ public final class GarbageCollector {
     }
     // Asked first, because whoever releases the last reference later needs the tombstone to finish the job.
     boolean shared = references.exist(prefix);
-    return deleteData(prefix, 0, Long.MAX_VALUE, _ -> {}) && deleteCopies(prefix) && releaseLinks(prefix, Set.of())
+    return deleteUnshared(prefix) && releaseLinks(prefix, Set.of())
         && (shared || references.exist(prefix) || delete(tombstone(prefix)));
+  }
+
+  private boolean deleteUnshared(String prefix) throws StorageException {
+    try {
+      return deleteData(prefix, 0, Long.MAX_VALUE, _ -> {}) && deleteCopies(prefix);
+    } catch (StorageException e) {
+      if (e.kind() != StorageException.Kind.BROKEN || !references.exist(prefix)) {
+        throw e;
+      }
+      // The key of a shared layer may have been destroyed.
+      LOG.warn("Objects under {} stay until its branches are dropped: {}", prefix, e.getMessage());
+      return true;
+    }
   }
 
   /** They are listed before the references, which a standby writes first. In a replica, a reference may not have arrived yet. */

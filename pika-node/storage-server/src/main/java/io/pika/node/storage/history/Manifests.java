@@ -190,6 +190,11 @@ public final class Manifests {
     }
   }
 
+  /** Whether a branch or a standby keeps some of the objects. */
+  public boolean hasReferences() throws StorageException {
+    return new References(blocks).exist(prefix);
+  }
+
   boolean isDropped() throws StorageException {
     return new Listing(blocks, prefix + GarbageCollector.TOMBSTONE_DIRECTORY).hasNext();
   }

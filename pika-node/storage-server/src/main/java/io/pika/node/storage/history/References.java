@@ -20,15 +20,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Records which objects are shared between prefixes. A reference, {@code OWNER/refs/ID.ref}, lists objects and trees of packs that their owner must keep. A
  * link, {@code HOLDER/links/ID.link}, names that reference. It is written before it and deleted after it, so a crash leaks no reference.
  */
 final class References {
-  private static final Logger LOG = LoggerFactory.getLogger(References.class);
+  
   private static final String REFERENCES = "refs/";
   private static final String LINKS = "links/";
 
@@ -133,17 +131,8 @@ final class References {
         trees.addAll(reference.getTreesList());
       });
     }
-    try {
-      for (TreeRef tree : trees) {
-        new PackTree(this::readPage, tree).removeFrom(objects);
-      }
-    } catch (StorageException e) {
-      if (e.kind() != StorageException.Kind.BROKEN) {
-        throw e;
-      }
-      // Its key may have been destroyed. The release of the reference collects what is kept now.
-      LOG.warn("Objects under {} are kept, because a layer that is shared cannot be read: {}", owner, e.getMessage());
-      objects.clear();
+    for (TreeRef tree : trees) {
+      new PackTree(this::readPage, tree).removeFrom(objects);
     }
     return keys.equals(new Listing(blocks, owner + REFERENCES).toList());
   }

@@ -126,7 +126,7 @@ public final class ImageReader {
     List<Scan> parts = new ArrayList<>(1);
     SlotKey from = scan.from();
     if (hasOpenMerge()) {
-      for (SlotKey bound : layers.stream().map(Bounds::from).sorted().toList()) {
+      for (SlotKey bound : layers.stream().flatMap(layer -> Stream.of(Bounds.from(layer), Bounds.to(layer))).sorted().toList()) {
         if (bound.compareTo(from) > 0 && bound.compareTo(scan.to()) < 0) {
           parts.add(new Scan(from, bound, scan.direction()));
           from = bound;

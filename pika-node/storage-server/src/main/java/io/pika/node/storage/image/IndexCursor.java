@@ -89,12 +89,9 @@ final class IndexCursor {
     return null;
   }
 
-  /** Leaves out the entries that are certainly below the layer's bound. */
+  /** Leaves out the entries that are below the layer's bound. */
   private Frame enter(IndexNode node) {
     int hidden = lowerBound == null ? 0 : node.fences().countBefore(lowerBound);
-    while (lowerBound != null && hidden > 0 && !lowerBound.isAfter(node.entries().get(hidden - 1).last())) {
-      hidden--;
-    }
     int size = node.entries().size();
     return scan.isForward() ? new Frame(node, hidden, size) : new Frame(node, 0, size - hidden);
   }

@@ -41,13 +41,16 @@ public final class LayerMerge {
 
   private final List<Layer> inputs;
   private final LayerWriter.Tombstones tombstones;
+  private final long liveBytesAtStart;
 
-  /** Merges the layers [from, to), counted from the newest. They are all the layers of an open merge, or none of them. */
+  /** Merges the layers [from, to), counted from the newest. That continues an open merge if they are its layers. Only a merge of all
+   * layers can take over others. */
   public LayerMerge(Image image, int from, int to) {
     List<Layer> layers = Images.layers(image);
     inputs = List.copyOf(layers.subList(from, to));
     tombstones = to == layers.size() ? LayerWriter.Tombstones.DROP : LayerWriter.Tombstones.KEEP;
-    if (inputs.stream().anyMatch(layer -> layer.getMerge() != id())) {
+    liveBytesAtStart = id() == 0 ? Images.liveBytes(image) : inputs.getFirst().getMergeLiveBytes();
+    if (id() == 0 && hasBounds() && inputs.size() < layers.size()) {
       throw new IllegalArgumentException("some of the layers belong to an open merge");
     }
   }
@@ -68,8 +71,22 @@ public final class LayerMerge {
     return open;
   }
 
+  /** 0 before the first step. */
   private long id() {
-    return inputs.getFirst().getMerge();
+    long first = inputs.getFirst().getMerge();
+    return inputs.stream().allMatch(layer -> layer.getMerge() == first) ? first : 0;
+  }
+
+  private boolean hasBounds() {
+    return inputs.stream().anyMatch(layer -> layer.getMerge() != 0);
+  }
+
+  private boolean hasOutput() {
+    return id() != 0 && !inputs.getFirst().hasFrom();
+  }
+
+  public long liveBytesAtStart() {
+    return liveBytesAtStart;
   }
 
   /** The layers that it replaces, newest first. In an open merge, the first may be the output so far. */
@@ -79,12 +96,12 @@ public final class LayerMerge {
 
   /** Those that are left to read. */
   public List<Layer> sources() {
-    return inputs.stream().filter(layer -> !layer.hasTo()).toList();
+    return inputs.subList(hasOutput() ? 1 : 0, inputs.size());
   }
 
   /** Whether it runs in steps, if the feature level allows that. */
   public boolean isStepwise(Partitioning sizes) {
-    return id() != 0 || Images.rawBytes(inputs) > sizes.stepBytes();
+    return hasBounds() || Images.rawBytes(inputs) > sizes.stepBytes();
   }
 
   public ImageEdit run(BlockStore blocks, Supplier<String> names, Cancellation cancellation) throws StorageException {
@@ -94,7 +111,7 @@ public final class LayerMerge {
   /** Blocks until the new objects are uploaded, with the supplied keys. */
   public ImageEdit run(BlockStore blocks, Supplier<String> names, Partitioning sizes, Cancellation cancellation)
       throws StorageException {
-    if (id() != 0 || (blocks.writesSections() && isStepwise(sizes))) {
+    if (hasBounds() || (blocks.writesSections() && isStepwise(sizes))) {
       try (MergeStep step = new MergeStep(blocks, names, sizes, tombstones)) {
         return finishStep(blocks, step.run(sources(), cancellation), new TreeWriter(blocks, names, sizes.fanOut()));
       }
@@ -123,7 +140,7 @@ public final class LayerMerge {
 
   /** Adds a step's packs to the output, and drops those of the inputs that it has passed. */
   public ImageEdit finishStep(BlockStore blocks, Step step, TreeWriter tree) throws StorageException {
-    Layer output = inputs.getFirst().hasTo() ? inputs.getFirst() : Layer.getDefaultInstance();
+    Layer output = hasOutput() ? inputs.getFirst() : Layer.getDefaultInstance();
     if (!step.packs().isEmpty()) {
       output = tree.append(output, step.packs());
     }
@@ -136,13 +153,13 @@ public final class LayerMerge {
       if (rest == null) {
         retired.putAll(Images.objects(blocks, List.of(source)));
       } else {
-        result.add(rest.setMerge(id));
+        result.add(rest.setMerge(id).setMergeLiveBytes(liveBytesAtStart));
       }
     }
     if (PackTree.isPartitioned(output)) {
       result.addFirst(end == null || result.isEmpty()
-          ? output.toBuilder().clearMerge().clearTo()
-          : output.toBuilder().setMerge(id).setTo(Bounds.encode(end)));
+          ? output.toBuilder().clearMerge().clearMergeLiveBytes().clearTo()
+          : output.toBuilder().setMerge(id).setMergeLiveBytes(liveBytesAtStart).setTo(Bounds.encode(end)));
     }
     step.packs().forEach(pack -> retired.remove(pack.getBlock().getObject()));
     return edit(blocks, result.stream().map(Layer.Builder::build).toList(), retired);
@@ -151,6 +168,9 @@ public final class LayerMerge {
   /** Null if nothing is left. A layer that is not partitioned keeps its packs until the merge ends. */
   private static Layer.@Nullable Builder restOf(BlockStore blocks, Layer source, SlotKey from, Map<String, Long> retired)
       throws StorageException {
+    if (from.compareTo(Bounds.from(source)) <= 0) {
+      return source.toBuilder();
+    }
     Layer.Builder rest = source.toBuilder().setFrom(Bounds.encode(from));
     if (!PackTree.isPartitioned(source)) {
       return rest;

@@ -16,6 +16,7 @@ import io.pika.node.storage.file.ReadMode;
 import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.Spool;
 import io.pika.node.storage.tree.Bounds;
+import io.pika.node.storage.tree.PackTree;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -59,10 +60,10 @@ final class LayerReader {
     return cached != null ? cached : page(layer.getRoot(), rootRange());
   }
 
-  /** The key from which the layer counts; null if that is the start. What the index has before it may be deleted. */
+  /** The key below which the layer's packs and pages may have been deleted; null if it has them all. */
   @Nullable
   SlotKey lowerBound() {
-    return layer.hasFrom() ? Bounds.from(layer) : null;
+    return layer.hasFrom() && PackTree.isPartitioned(layer) ? Bounds.from(layer) : null;
   }
 
   boolean isLarge() { return layer.getRawBytes() >= LARGE_RAW_BYTES; }

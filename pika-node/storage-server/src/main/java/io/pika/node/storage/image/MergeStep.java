@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Merges the next key range of some layers into self-contained packs. A pack that no other input touches is moved unread. One thread. */
@@ -40,25 +41,29 @@ final class MergeStep implements AutoCloseable {
     this.keepsTombstones = tombstones == LayerWriter.Tombstones.KEEP;
   }
 
-  /** The inputs are newest first, and have the same lower bound. */
-  LayerMerge.Step run(List<Layer> inputs, Cancellation cancellation) throws StorageException {
+  /** The sources are newest first. Their bounds differ only if tombstones are dropped, and a step then ends at the next one. */
+  LayerMerge.Step run(List<Layer> sources, Cancellation cancellation) throws StorageException {
+    SlotKey from = sources.stream().map(Bounds::from).min(Comparator.naturalOrder()).orElseThrow();
+    SlotKey to = sources.stream().flatMap(layer -> Stream.of(Bounds.from(layer), Bounds.to(layer)))
+        .filter(bound -> bound.compareTo(from) > 0).min(Comparator.naturalOrder()).orElseThrow();
+    List<Layer> inputs = sources.stream().filter(layer -> Bounds.covers(layer, from)).toList();
     List<Deque<IndexPageRef>> upcoming = new ArrayList<>();
     for (Layer layer : inputs) {
       upcoming.add(new ArrayDeque<>(
           PackTree.isPartitioned(layer) ? PackTree.of(blocks, layer).firstPacks(sizes.stepPacks()) : List.of()));
     }
-    SlotKey from = Bounds.from(inputs.getFirst());
+    
     SlotKey limit = upcoming.stream().filter(ahead -> ahead.size() == sizes.stepPacks()).map(ahead -> Bounds.last(ahead.getLast()))
-        .filter(last -> Keys.isWhole(last.key()) && last.compareTo(from) >= 0).min(Comparator.naturalOrder()).orElse(null);
-    Scan scan = new Scan(from, limit == null ? SlotKey.MAX : Bounds.successor(limit), Scan.Direction.FORWARD);
+        .filter(last -> Keys.isWhole(last.key()) && last.compareTo(from) >= 0 && last.compareTo(to) < 0).min(Comparator.naturalOrder()).orElse(null);
+    Scan scan = new Scan(from, limit == null ? to : Bounds.successor(limit), Scan.Direction.FORWARD);
     try (MergingIterator input = new MergingIterator(new ImageReader(blocks, inputs).bulkSources(scan), scan)) {
       SlotKey end = copy(input, upcoming, limit, cancellation);
       endPack();
-      return new LayerMerge.Step(packs, end);
+      return new LayerMerge.Step(packs, end != null || to.equals(SlotKey.MAX) ? end : to);
     }
   }
 
-  /** Returns the key at which the next step starts; null if the inputs have ended. */
+  /** Returns the key at which the next step starts; null if that is the end of the scan. */
   private @Nullable SlotKey copy(MergingIterator input, List<Deque<IndexPageRef>> upcoming, @Nullable SlotKey limit,
       Cancellation cancellation) throws StorageException {
     // The start of the previous key, once the step may end there.
@@ -115,7 +120,7 @@ final class MergeStep implements AutoCloseable {
       upcoming.remove();
       SlotKey last = Bounds.last(pack);
       // A small pack is joined with its neighbors.
-      if (order == 0 && Keys.isWhole(input.key().key()) && !Keys.mayBeCut(last.key()) && 4 * pack.getRawBytes() >= sizes.packBytes()
+      if (order == 0 && Keys.isWhole(input.key().key()) && Keys.isWhole(last.key()) && 4 * pack.getRawBytes() >= sizes.packBytes()
           && (keepsTombstones || !pack.getHasTombstones()) && input.takeThrough(last)) {
         return pack;
       }

@@ -81,6 +81,7 @@ final class TableScheduler implements AutoCloseable {
   private final FairExecutor merges = new FairExecutor(mergeThreads, MERGE_THREADS, MAX_QUEUED_JOBS);
   /** Of all WAL groups, as of the last topology change. */
   private int walRecoveries;
+  private int featureLevel;
 
   /**
    * The tables of one WAL group.
@@ -109,6 +110,7 @@ final class TableScheduler implements AutoCloseable {
   }
 
   void start() {
+    featureLevel = options.topology().config().featureLevel();
     options.topology().listen(this::topologyChanged);
     options.topology().tables().forEach(this::tableChanged);
   }
@@ -117,7 +119,9 @@ final class TableScheduler implements AutoCloseable {
     (change.snapshot() ? workers.keySet() : change.removedTables()).forEach(this::retireIfMoved);
     int recoveries = options.topology().config().walGroups().stream()
         .mapToInt(group -> group.recovery().number()).sum();
-    (recoveries == walRecoveries ? change.tables() : options.topology().tables()).forEach(this::tableChanged);
+    int level = options.topology().config().featureLevel();
+    (recoveries == walRecoveries && level == featureLevel ? change.tables() : options.topology().tables()).forEach(this::tableChanged);
+    featureLevel = level;
     walRecoveries = recoveries;
   }
 

@@ -40,6 +40,20 @@ public enum FoldPolicy {
   /** Above this, folds wait for the merges, which in turn stalls uploads and slows the writer. */
   static final int MAX_LAYERS = 64;
 
+  /**
+   * What the store can still take.
+   *
+   * @param isShared whether branches keep the table's objects, or it uses those of another
+   */
+  record Room(long bytes, boolean isShared) {
+    /** A merge frees a partitioned layer step by step, and any other only at its end. */
+    long neededFor(Layer input) {
+      return PackTree.isPartitioned(input) && !isShared
+          ? Math.min(input.getStoredBytes(), Partitioning.DEFAULT.stepBytes())
+          : input.getStoredBytes();
+    }
+  }
+
   private final int minTailBytes;
   private final int maxTailBytes;
   private final int maxDeltas;
@@ -97,6 +111,10 @@ public enum FoldPolicy {
    * @param roomBytes what the store can still take; a larger merge would fail again and again, and keep smaller ones from running
    */
   public Optional<LayerMerge> nextMerge(Image image, List<LayerMerge> running, long roomBytes) {
+    return nextMerge(image, running, new Room(roomBytes, false));
+  }
+
+  Optional<LayerMerge> nextMerge(Image image, List<LayerMerge> running, Room room) {
     List<Layer> layers = Images.layers(image);
     if (layers.isEmpty() || running.size() >= MAX_RUNNING_MERGES) {
       return Optional.empty();
@@ -104,12 +122,15 @@ public enum FoldPolicy {
     List<LayerMerge> waiting = LayerMerge.open(image).stream()
         .filter(open -> running.stream().noneMatch(job -> job.inputs().equals(open.inputs()))).toList();
     if (running.isEmpty() && waiting.isEmpty()) {
-      return firstMerge(image, roomBytes);
+      return firstMerge(image, room);
+    }
+    if (supersedesOpenMerges(image) && mayMergeAll(image, room)) {
+      return running.isEmpty() ? Optional.of(new LayerMerge(image, 0, layers.size())) : Optional.empty();
     }
     int newer = Stream.concat(running.stream(), waiting.stream())
         .mapToInt(merge -> layers.indexOf(merge.inputs().getFirst())).min().orElseThrow();
     int limit = layers.size() >= MAX_LAYERS ? 1 : Math.max(MIN_LAYER_LIMIT, layerLimit(image) >> (running.size() + waiting.size()));
-    return newer > limit ? Optional.of(cheapestMerge(image, newer, roomBytes)) : waiting.stream().findFirst();
+    return newer > limit ? Optional.of(cheapestMerge(image, newer, room)) : waiting.stream().findFirst();
   }
 
   /** Whether merging all layers would free enough. */
@@ -120,18 +141,31 @@ public enum FoldPolicy {
         && image.getRawBytes() > maxRatio * (double) Images.liveBytes(image);
   }
 
-  private Optional<LayerMerge> firstMerge(Image image, long roomBytes) {
+  /** After a mass delete, the open merges would copy dead data. On a full disk they would never get out of the way. */
+  private boolean supersedesOpenMerges(Image image) {
+    List<LayerMerge> open = LayerMerge.open(image);
     List<Layer> layers = Images.layers(image);
-    if (hasTooMuchGarbage(image) && (double) layers.stream().mapToLong(FoldPolicy::keptDuringMerge).sum() * Images.liveBytes(image)
-        / image.getRawBytes() <= (double) roomBytes) {
+    return !open.isEmpty() && open.getFirst().inputs().size() < layers.size()
+        && (open.stream().allMatch(merge -> 2 * Images.liveBytes(image) < merge.liveBytesAtStart())
+            || (this == LOW_DISK && layers.getLast().getMerge() == 0));
+  }
+
+  private boolean mayMergeAll(Image image, Room room) {
+    return hasTooMuchGarbage(image) && (double) Images.layers(image).stream().mapToLong(room::neededFor).sum() * Images.liveBytes(image)
+        / image.getRawBytes() <= (double) room.bytes();
+  }
+
+  private Optional<LayerMerge> firstMerge(Image image, Room room) {
+    List<Layer> layers = Images.layers(image);
+    if (mayMergeAll(image, room)) {
       return Optional.of(new LayerMerge(image, 0, layers.size()));
     }
 
   if (layers.size() > layerLimit(image)) {
-      return Optional.of(cheapestMerge(image, layers.size(), roomBytes));
+      return Optional.of(cheapestMerge(image, layers.size(), room));
     }
     return IntStream.range(0, layers.size()).filter(at -> isSparse(layers.get(at)))
-        .filter(at -> layers.get(at).getStoredBytes() - layers.get(at).getUnusedBytes() <= roomBytes)
+        .filter(at -> layers.get(at).getStoredBytes() - layers.get(at).getUnusedBytes() <= room.bytes())
         .mapToObj(at -> new LayerMerge(image, at, at + 1)).findFirst();
   }
 
@@ -144,11 +178,6 @@ public enum FoldPolicy {
         .mapToObj(at -> new LayerMerge(image, at, at + 1)).findFirst();
   }
 
-  /** A merge frees a partitioned layer step by step, and any other only at its end. */
-  private static long keptDuringMerge(Layer layer) {
-    return PackTree.isPartitioned(layer) ? Math.min(layer.getStoredBytes(), Partitioning.DEFAULT.stepBytes()) : layer.getStoredBytes();
-  }
-
   /** With k layers, about k * k / 2 folds fit before any byte is merged twice. */
   private static int layerLimit(Image image) {
     return Math.clamp((long) Math.sqrt((double) image.getRawBytes() / ACTIVE.minTailBytes), MIN_LAYER_LIMIT,
@@ -156,19 +185,19 @@ public enum FoldPolicy {
   }
 
   /** Chooses among the newest layers. Removing n layers makes room for about n * n / 2 folds, so that is weighed against the bytes. */
-  private static LayerMerge cheapestMerge(Image image, int newest, long roomBytes) {
+  private static LayerMerge cheapestMerge(Image image, int newest, Room room) {
     List<Layer> layers = Images.layers(image);
     double lowestCost = Double.MAX_VALUE;
     int bestFrom = 0;
     int bestLast = 1;
     for (int from = 0; from < newest; from++) {
       double bytes = layers.get(from).getRawBytes();
-      long storedBytes = keptDuringMerge(layers.get(from));
+      long storedBytes = room.neededFor(layers.get(from));
       for (int last = from + 1; last < newest; last++) {
         bytes += layers.get(last).getRawBytes();
-        storedBytes += keptDuringMerge(layers.get(last));
+        storedBytes += room.neededFor(layers.get(last));
         double cost = bytes / ((last - from) * (last - from));
-        if (cost < lowestCost && storedBytes <= roomBytes) {
+        if (cost < lowestCost && storedBytes <= room.bytes()) {
           lowestCost = cost;
           bestFrom = from;
           bestLast = last;

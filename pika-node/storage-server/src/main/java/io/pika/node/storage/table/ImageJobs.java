@@ -12,6 +12,7 @@ import io.pika.node.storage.image.ImageEdit;
 import io.pika.node.storage.image.Images;
 import io.pika.node.storage.image.LayerMerge;
 import io.pika.node.storage.image.SortedChanges;
+import io.pika.node.storage.tree.PackTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -93,7 +94,7 @@ final class ImageJobs {
     }
     List<LayerMerge> running = jobs.stream().flatMap(job -> Stream.ofNullable(job.merge)).toList();
     long roomBytes = table.blocks.storeRoomBytes();
-    LayerMerge merge = policy.nextMerge(current.getImage(), running, roomBytes)
+    LayerMerge merge = policy.nextMerge(current.getImage(), running, room(current.getImage(), roomBytes))
         .or(() -> running.isEmpty() && table.blocks.writesSections()
             ? FoldPolicy.conversion(current.getImage(), work.sizes(), roomBytes)
             : Optional.empty())
@@ -106,6 +107,13 @@ final class ImageJobs {
     }
     urgent = !jobs.isEmpty()
         && (urgent || policy == FoldPolicy.OVER_QUOTA || FoldPolicy.isFallingBehind(current));
+  }
+
+  /** Asks the store for references only if they could make a difference. */
+  private FoldPolicy.Room room(Image image, long bytes) throws StorageException {
+    boolean isTight = bytes < Images.storedBytes(image) && image.getLayersList().stream().anyMatch(PackTree::isPartitioned);
+    return new FoldPolicy.Room(bytes, isTight && (table.history.hasReferences() || image.getLayersList().stream()
+        .flatMap(layer -> layer.getOwnersList().stream()).anyMatch(owner -> !owner.equals(table.storage.prefix()))));
   }
 
   private void start(Manifest source, @Nullable LayerMerge merge, Staging<ImageEdit> staging) {

@@ -38,6 +38,9 @@ public final class TableUploader {
   private boolean stalled;
   /** Whether the table would merge if it were resting. */
   private boolean mergesAtRest;
+  /** Whether it has a layer to partition once the feature level allows that. */
+  private boolean convertsLater;
+  private final Partitioning sizes;
   private long liveBytes;
   private long foldedBytes;
   private long unfoldedEnd;
@@ -48,6 +51,7 @@ public final class TableUploader {
 
   public TableUploader(StoredTable table, Executors executors, LayerWork work) {
     this.table = table;
+    this.sizes = work.sizes();
     this.publisher = new ManifestPublisher(table);
     this.jobs = new ImageJobs(table, publisher, executors, work);
     this.retention = new Retention(table, publisher, jobs, executors.collections());
@@ -134,7 +138,7 @@ public final class TableUploader {
   /** Whether {@link #maintain} has work although nothing new was uploaded. Makes no request. */
   public boolean needsMaintenance(FoldPolicy policy, long windowStartMs) {
     return jobs.needsAttention() || retention.isDue(windowStartMs)
-        || (policy == FoldPolicy.RESTING && mergesAtRest)
+        || (policy == FoldPolicy.RESTING && mergesAtRest) || (convertsLater && table.blocks.writesSections())
         || (policy == FoldPolicy.SUSPENDED && jobs.isEmpty() && !retention.isCollecting() && publisher.isOpen());
   }
 
@@ -180,6 +184,7 @@ public final class TableUploader {
       // Fences the previous server, even if the table is never written again.
       publisher.publish(head.toBuilder().setStagingFrom(jobs.stagingFrom()));
     }
+    convertsLater = !table.blocks.writesSections() && FoldPolicy.conversion(head.getImage(), sizes, Long.MAX_VALUE).isPresent();
     // A branch takes no space until it is written.
     if (head.getNumber() > 1 || head.getOriginPrefix().isEmpty() || isTailFull(head)) {
       jobs.startDue(policy);

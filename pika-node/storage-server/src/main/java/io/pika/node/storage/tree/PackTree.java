@@ -109,21 +109,21 @@ public final class PackTree {
     return objects;
   }
 
-  /** The packs that are certainly below a key, including those that are dropped already. */
+  /** The packs below a key, including those that are dropped already. The key is no longer than those of the index. */
   public Prefix before(SlotKey key) throws StorageException {
     long packs = 0;
     long rawBytes = 0;
     for (BlockRef page = tree.getRoot(); page != null;) {
       List<IndexPageRef> children = pages.read(page);
-      page = null;
-      for (IndexPageRef child : children) {
-        if (!key.isAfter(Bounds.last(child))) {
-          page = isPack(child) ? null : child.getBlock();
-          break;
-        }
+      int passed = children.size();
+      while (passed > 0 && key.compareTo(Bounds.last(children.get(passed - 1))) <= 0) {
+        passed--;
+      }
+      for (IndexPageRef child : children.subList(0, passed)) {
         packs += packsOf(child);
         rawBytes += child.getRawBytes();
       }
+      page = passed == children.size() || isPack(children.get(passed)) ? null : children.get(passed).getBlock();
     }
     return new Prefix(packs, rawBytes);
   }
