@@ -75,7 +75,8 @@ final class SizingChecks {
     List<Finding> findings = new ArrayList<>();
     findings.add(indexBytes <= indexCacheBytes(server)
         ? Finding.ok(SUBJECT, memory)
-        : Finding.warn(SUBJECT, memory, "lookups also read index pages from disk; raise the server's memory"));
+        : Finding.warn(SUBJECT, memory,
+            "lookups also read index pages from disk; raise the server's memory"));
     Long freeBytes = server.tiering().storeFreeBytes();
     // History gives way to garbage.
     long growthBytes = MAX_STORE_RATIO * table.figures().liveBytes() - table.figures().coldBytes()

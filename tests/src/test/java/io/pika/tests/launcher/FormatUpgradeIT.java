@@ -131,7 +131,8 @@ class FormatUpgradeIT {
     finalizeUpgrade();
     // Merges start after an upload, and a suspend makes one at once.
     suspend(RESTORED);
-    await("the merge has published a step", () -> layers(objects).stream().anyMatch(each -> each.getMerge() != 0));
+    await("the merge has published a step",
+        () -> layers(objects).stream().anyMatch(each -> each.getMerge() != 0));
     server.destroyForcibly();
     await("the server has ended", () -> !server.isAlive());
     assertThat(layers(objects)).as("the merge is open")

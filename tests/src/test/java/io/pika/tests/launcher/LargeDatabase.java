@@ -34,7 +34,8 @@ record LargeDatabase(StandaloneServer server, String tenant, TableObjects object
     String table = tenant + "/db0";
     awaitJob(server, server.api().post("/tables", Map.of("name", table, "serverless", true, "suspendAfter",
         "never", "retention", retention.toSeconds() + "s")).good());
-    String prefix = server.api().get(TestCluster.path(table)).good().at("/serverless/objectPrefix").asString();
+    String prefix = server.api().get(TestCluster.path(table)).good().at("/serverless/objectPrefix")
+        .asString();
     return new LargeDatabase(server, tenant, new TableObjects(server.pika().dir(), prefix));
   }
 

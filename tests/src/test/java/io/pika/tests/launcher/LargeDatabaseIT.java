@@ -270,8 +270,9 @@ class LargeDatabaseIT {
       }
     }
     double ratio = (double) bytes / LIVE_BYTES;
-    printState(format("%s with %,d MB of live data", isOver(lastMerge, lastFall, bytes) ? "at rest" : "STILL BUSY",
-        LIVE_BYTES >> 20));
+    printState(
+        format("%s with %,d MB of live data", isOver(lastMerge, lastFall, bytes) ? "at rest" : "STILL BUSY",
+            LIVE_BYTES >> 20));
     require(atMost("objects at rest, relative to the live data", ratio, "required", MAX_BYTES_PER_LIVE_BYTE));
     conclude(atMost("objects at rest, relative to the live data", ratio, "aim", 1.3));
   }
@@ -321,7 +322,8 @@ class LargeDatabaseIT {
         print("no merge lasted long enough to measure GETs during it");
         return;
       }
-      print(format("uniform GETs during merges: p99 %s (n = %,d)", Latencies.format(p99Millis(getsDuringMerges)),
+      print(format("uniform GETs during merges: p99 %s (n = %,d)",
+          Latencies.format(p99Millis(getsDuringMerges)),
           getsDuringMerges.getTotalCount()));
       conclude(atMost("GET p99 during merges, relative to at rest",
           p99Millis(getsDuringMerges) / p99Millis(gets.latency()), "aim", 3));
@@ -374,7 +376,9 @@ class LargeDatabaseIT {
     attempt("the state after " + event, () -> {
       // A table has no manifest with data before its first upload.
       long bytes = large.objects().bytes();
-      Image image = bytes < MAX_IDLE_UPLOAD_BYTES ? Image.getDefaultInstance() : large.objects().head().getImage();
+      Image image = bytes < MAX_IDLE_UPLOAD_BYTES
+          ? Image.getDefaultInstance()
+          : large.objects().head().getImage();
       print(format("%s | objects %,d MB, image %,d MB in %d layers | RSS %,d MB, peak %,d | disk %,d MB free",
           event, bytes >> 20, Images.storedBytes(image) >> 20, Images.layers(image).size(),
           loader.rssBytes() >> 20, loader.peakRssBytes() >> 20,

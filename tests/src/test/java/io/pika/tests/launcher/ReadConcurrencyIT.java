@@ -154,7 +154,8 @@ class ReadConcurrencyIT {
     File data = temporary.resolve("minio/data/tables/pika").resolve(prefix).resolve("data").toFile();
     await("the deltas are folded and deleted", () -> {
       String[] names = data.list();
-      return names != null && names.length > 0 && Arrays.stream(names).noneMatch(name -> name.endsWith(".delta"));
+      return names != null && names.length > 0
+          && Arrays.stream(names).noneMatch(name -> name.endsWith(".delta"));
     });
     return prefix;
   }

@@ -42,7 +42,8 @@ record VersionedKeys(int valueBytes) {
     byte[] beforeValue = ("\r\n$" + valueBytes + "\r\n").getBytes(US_ASCII);
     byte[] end = "\r\n".getBytes(US_ASCII);
     ByteBuffer batch = ByteBuffer
-        .allocateDirect(BATCH * (beforeKey.length + KEY_BYTES + beforeValue.length + valueBytes + end.length));
+        .allocateDirect(
+            BATCH * (beforeKey.length + KEY_BYTES + beforeValue.length + valueBytes + end.length));
     return new Requests() {
       @Override
       public int batch() {

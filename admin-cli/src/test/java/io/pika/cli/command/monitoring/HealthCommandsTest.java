@@ -98,16 +98,19 @@ final class HealthCommandsTest {
       large.otherwise = "{}";
       large.answer("GET /nodes", 200, """
           {"nodes": [{"id": 1, "state": "alive", "roles": ["storage"]}]}""")
-          .answer("GET /serverless", 200, """
-              {"storage": [{"id": 1, "name": "local", "tiering": {"indexCacheBytes": 104857600, "storeFreeBytes": 1024}},
-               {"id": 2, "name": "remote", "tiering": {"indexCacheBytes": 209715200, "cacheCapacityBytes": 2147483648}}]}""")
+          .answer("GET /serverless", 200,
+              """
+                  {"storage": [{"id": 1, "name": "local", "tiering": {"indexCacheBytes": 104857600, "storeFreeBytes": 1024}},
+                   {"id": 2, "name": "remote", "tiering": {"indexCacheBytes": 209715200, "cacheCapacityBytes": 2147483648}}]}""")
           .answer("GET /tables?limit=1000", 200,
               "{\"tables\": [%s, %s, %s]}".formatted(table.formatted("tiny", 1, 1, 100L),
-                  table.formatted("shop", 10 << 20, 1, 10L << 30), table.formatted("logs", 1 << 30, 2, 1L << 40)));
+                  table.formatted("shop", 10 << 20, 1, 10L << 30),
+                  table.formatted("logs", 1 << 30, 2, 1L << 40)));
       run("doctor --manager " + large.url());
     }
     assertThat(output.toString()).contains("a table of 100 GiB needs 404 MiB of index memory")
-        .containsPattern("ok +sizing +table shop of 10.0 GiB needs 40.4 MiB of index memory, and local has 100 MiB")
+        .containsPattern(
+            "ok +sizing +table shop of 10.0 GiB needs 40.4 MiB of index memory, and local has 100 MiB")
         .containsPattern("warn +sizing +table shop .* 10.0 GiB more in the store .* 1.0 KiB free")
         .containsPattern("warn +sizing +table logs .* 4.0 GiB of index memory, and remote has 200 MiB")
         .containsPattern("warn +sizing +table logs .* 6.1 GiB of disk cache, and remote has 2.0 GiB")

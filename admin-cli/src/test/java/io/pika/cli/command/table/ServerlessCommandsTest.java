@@ -225,7 +225,8 @@ final class ServerlessCommandsTest {
 
   @Test
   void showSeparatesTheStoredBytesAndExplainsAShortWindow() {
-    manager.answer("GET /tables/shop", 200, table("suspended", 1, "")).answer("GET /tables/shop/timeline", 200,
+    manager.answer("GET /tables/shop", 200, table("suspended", 1, "")).answer("GET /tables/shop/timeline",
+        200,
         """
             {"earliest": "then", "latest": "now", "liveBytes": 3072, "garbageBytes": 1024, "historyBytes": 2048,
              "shortenedBy": "disk-space"}""");

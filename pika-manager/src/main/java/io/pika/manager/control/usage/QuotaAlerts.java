@@ -129,8 +129,10 @@ public final class QuotaAlerts {
   }
 
   public synchronized List<Alert> list() {
-    return Stream.concat(Stream.ofNullable(fullLedger), Stream.of(warned, throttled, fullTenants, fullTables, maxSizeTables)
-        .flatMap(alerts -> alerts.values().stream().limit(MAX_LISTED))).toList();
+    return Stream.concat(Stream.ofNullable(fullLedger),
+        Stream.of(warned, throttled, fullTenants, fullTables, maxSizeTables)
+            .flatMap(alerts -> alerts.values().stream().limit(MAX_LISTED)))
+        .toList();
   }
 
   public synchronized List<Alert> of(int tenant) {

@@ -48,7 +48,8 @@ public final class UsageSettings {
   public static Metering.Options defaults() {
     return read(
         Settings.of(SettingsSpec.of("pika-manager", INTERVAL, RETENTION, BASELINE, CURRENCY, REQUEST_PRICE,
-            COMPUTE_PRICE, STORAGE_PRICE, EGRESS_PRICE, STORE_WRITE_PRICE, STORE_READ_PRICE, MAX_TABLE_SIZE)));
+            COMPUTE_PRICE, STORAGE_PRICE, EGRESS_PRICE, STORE_WRITE_PRICE, STORE_READ_PRICE,
+            MAX_TABLE_SIZE)));
   }
 
   public static Metering.Options read(Settings settings) {

@@ -28,6 +28,8 @@ enum ShortWindow {
       return Optional.of(DISK_SPACE);
     }
     return Optional
-        .of(window.getFromMs() <= window.getUploaded().getHistoryLimitedMs() ? HISTORY_LIMIT : EARLIER_RETENTION);
+        .of(window.getFromMs() <= window.getUploaded().getHistoryLimitedMs()
+            ? HISTORY_LIMIT
+            : EARLIER_RETENTION);
   }
 }

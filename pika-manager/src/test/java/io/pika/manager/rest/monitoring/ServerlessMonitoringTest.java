@@ -177,7 +177,8 @@ final class ServerlessMonitoringTest {
     cluster.addCompute();
     int id = cluster.shop().id();
     cluster.serverReports(2,
-        heartbeat -> heartbeat.getStorageBuilder().getTieringBuilder().setStoredBytes(900).setGarbageBytes(300)
+        heartbeat -> heartbeat.getStorageBuilder().getTieringBuilder().setStoredBytes(900)
+            .setGarbageBytes(300)
             .setShortOfSpace(true).setStoreFreeBytes(5).addTablesBuilder().setTable(id).setStoredBytes(900)
             .setGarbageBytes(300).setDataBytes(2000).setHistoryLimitedMs(60_000).setLimitedByDisk(true));
 

@@ -105,7 +105,8 @@ class FairExecutorTest {
         await().until(() -> small.get() == 10);
         first.complete(true);
         await().until(() -> large.get() == 2
-            && resumed.stream().filter(thread -> thread.getState() == Thread.State.TIMED_WAITING).count() == 8);
+            && resumed.stream().filter(thread -> thread.getState() == Thread.State.TIMED_WAITING)
+                .count() == 8);
       } finally {
         first.complete(true);
         second.complete(true);

@@ -64,7 +64,8 @@ final class BackupImages {
       backup = catalog.publish(combined);
     }
     Set<String> unused = new HashSet<>(blocks.listKeys(prefix.image()));
-    Contents contents = BackupStore.seriesManifest(blocks, backup.getManifest()).map(SeriesManifest::getContents)
+    Contents contents = BackupStore.seriesManifest(blocks, backup.getManifest())
+        .map(SeriesManifest::getContents)
         .orElse(null);
     Series.leaveAll(blocks, prefix.id(), contents);
     if (contents == null) {

@@ -132,7 +132,8 @@ final class SeriesCapture {
     if (!copyAll(contents)) {
       return Optional.empty();
     }
-    SeriesManifest manifest = SeriesManifest.newBuilder().setManifest(request.manifest()).setContents(contents)
+    SeriesManifest manifest = SeriesManifest.newBuilder().setManifest(request.manifest())
+        .setContents(contents)
         .build();
     BackupStore.Source copied = store.open(manifest);
     for (Layer layer : newLayers) {
@@ -150,7 +151,9 @@ final class SeriesCapture {
     Contents attempt = Contents.newBuilder().setVersion(Series.VERSION).setSeries(seriesId)
         .setBackup(request.backup()).setAttempt(UUID.randomUUID().toString())
         .setPages(originals.size() / Series.PAGE_KEYS + 1).build();
-    ContentsPages existing = previous.hasContents() ? new ContentsPages(blocks, previous.getContents()) : null;
+    ContentsPages existing = previous.hasContents()
+        ? new ContentsPages(blocks, previous.getContents())
+        : null;
     long bytes = 0;
     long sharedBytes = 0;
     Map.Entry<String, Original> next = originals.firstEntry();

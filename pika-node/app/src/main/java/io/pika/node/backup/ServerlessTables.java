@@ -77,7 +77,8 @@ final class ServerlessTables {
       throws StorageException {
     Serverless.Storage storage = Objects.requireNonNull(table.serverless()).storage();
     Supplier<String> packNames = () -> ObjectName.newPack(storage, 1);
-    ScanCheckpoints checkpoints = new ScanCheckpoints(store.blocks().encryptingFor(table.id()), catalog, scratch,
+    ScanCheckpoints checkpoints = new ScanCheckpoints(store.blocks().encryptingFor(table.id()), catalog,
+        scratch,
         "restore");
     boolean resumes = !scratch.isEmpty() && featureLevel.getAsInt() >= FeatureLevel.LARGE_TABLES;
     ScanCheckpoint from = resumes ? checkpoints.latest() : ScanCheckpoint.getDefaultInstance();
@@ -107,7 +108,8 @@ final class ServerlessTables {
     }
     try (SortedChanges tail = source.tail()) {
       return Images
-          .fold(source.blocks().encryptingFor(table.id()), manifest, tail, packNames, () -> progress.advance(0))
+          .fold(source.blocks().encryptingFor(table.id()), manifest, tail, packNames,
+              () -> progress.advance(0))
           .applyTo(manifest.getImage());
     }
   }

@@ -278,10 +278,12 @@ class ServerlessTablesTest {
 
     for (String key : keys("backups/data/").stream().filter(each -> !each.contains("/series/")).toList()) {
       byte[] intact = Objects.requireNonNull(table.objects().remove(key));
-      assertThatThrownBy(() -> images.verify(backup, 0, new Progress())).hasMessageContaining(key + " is missing");
+      assertThatThrownBy(() -> images.verify(backup, 0, new Progress()))
+          .hasMessageContaining(key + " is missing");
       table.objects().put(key, intact);
       intact[intact.length / 2] ^= 1;
-      assertThatThrownBy(() -> images.verify(backup, 0, new Progress())).hasMessageContaining(key + " is damaged");
+      assertThatThrownBy(() -> images.verify(backup, 0, new Progress()))
+          .hasMessageContaining(key + " is damaged");
       intact[intact.length / 2] ^= 1;
     }
   }
@@ -449,7 +451,8 @@ class ServerlessTablesTest {
   private Backup commit(String id, String manifest) throws StorageException {
     expected.put(id, table.contents());
     return images.commit(Commit.newBuilder().setBackup(Backup.newBuilder().setId(id).setSlotCount(SLOTS))
-        .addManifests(manifest).setTableDescriptor(ByteString.copyFromUtf8("descriptor")).build(), new Progress());
+        .addManifests(manifest).setTableDescriptor(ByteString.copyFromUtf8("descriptor")).build(),
+        new Progress());
   }
 
   private void delete(String id) throws StorageException {
@@ -470,7 +473,8 @@ class ServerlessTablesTest {
   private Map<Integer, NavigableMap<Bytes, Bytes>> restore(String id) throws StorageException {
     Backup backup = catalog.require(id);
     images.verify(backup, 0, new Progress());
-    Manifest restored = tables.load(store.open(backup.getManifest()), UploadedTable.record(++lastTable), "scratch",
+    Manifest restored = tables.load(store.open(backup.getManifest()), UploadedTable.record(++lastTable),
+        "scratch",
         new Progress());
     catalog.discard("scratch");
     assertThat(keys("t" + lastTable + "/"))

@@ -21,6 +21,7 @@ final class WriteThrottle {
     }
     double pressure = (double) (extent.retainedBytes() - room) / Math.max(1, extent.limitBytes());
     double pauseMs = pressure * HORIZON_MS * appendedBytes / Math.max(1, room);
-    return Duration.ofNanos((long) (1e6 * Math.min(pauseMs, Math.min(MAX_PAUSE_MS, appendedBytes / MIN_BYTES_PER_MS))));
+    return Duration
+        .ofNanos((long) (1e6 * Math.min(pauseMs, Math.min(MAX_PAUSE_MS, appendedBytes / MIN_BYTES_PER_MS))));
   }
 }

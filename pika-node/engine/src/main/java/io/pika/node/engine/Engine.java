@@ -57,7 +57,9 @@ public sealed interface Engine permits StoreEngine, EmptyEngine {
   Optional<SlotExecutor> executor();
 
   /** Whether it runs the tables of several tenants. */
-  default boolean isShared() { return executor().filter(SlotExecutor::isShared).isPresent(); }
+  default boolean isShared() {
+    return executor().filter(SlotExecutor::isShared).isPresent();
+  }
 
   default Optional<Store> store() {
     return executor().map(SlotExecutor::store);

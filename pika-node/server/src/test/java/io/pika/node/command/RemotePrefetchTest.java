@@ -88,7 +88,8 @@ class RemotePrefetchTest {
   void aKeyIsAskedForOnce() {
     AtomicInteger askedKeys = new AtomicInteger();
     slot.engine.ready = _ -> askedKeys.incrementAndGet() > 0;
-    assertThat(slot.pipeline(List.of("GET a", "GET b", "GET b", "GET a"))).containsExactly("1", "2", "2", "1");
+    assertThat(slot.pipeline(List.of("GET a", "GET b", "GET b", "GET a"))).containsExactly("1", "2", "2",
+        "1");
     assertThat(askedKeys).hasValue(2);
     assertThat(slot.engine.roundTrips).hasValue(1);
   }

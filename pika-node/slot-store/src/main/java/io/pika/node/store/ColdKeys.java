@@ -171,7 +171,8 @@ public final class ColdKeys {
               return distinct.size() - 1;
             })).toArray();
         try {
-          List<byte @Nullable []> read = remote.fetchReady(distinct, MOST_BYTES / bySlot.size(), whole ? RowCacheSegment.MOST_ENTRY_BYTES : Layout.HEAD_BYTES);
+          List<byte @Nullable []> read = remote.fetchReady(distinct, MOST_BYTES / bySlot.size(),
+              whole ? RowCacheSegment.MOST_ENTRY_BYTES : Layout.HEAD_BYTES);
           IntStream.range(0, places.size()).forEach(i -> values.set(places.get(i), read.get(answers[i])));
         } catch (StoreException _) {
           // Each command fetches its own keys next, and reports the error.

@@ -50,20 +50,24 @@ final class GeneratedLayers extends LayerWork {
   Image image(BlockStore blocks, Supplier<String> names) throws StorageException {
     List<Layer> layers = new ArrayList<>();
     for (long bytes = liveBytes; bytes > sizes().stepBytes(); bytes = bytes / 100 * 55) {
-      layers.addFirst(new TreeWriter(blocks, names, sizes().fanOut()).append(Layer.getDefaultInstance(), packs(0, KEYS, bytes, names)));
+      layers.addFirst(new TreeWriter(blocks, names, sizes().fanOut()).append(Layer.getDefaultInstance(),
+          packs(0, KEYS, bytes, names)));
     }
     return Image.newBuilder().addAllLayers(layers).setLiveBytes(liveBytes)
         .setRawBytes(layers.stream().mapToLong(Layer::getRawBytes).sum()).build();
   }
 
   @Override
-  public ImageEdit fold(BlockStore blocks, Manifest source, SortedChanges changes, Supplier<String> names, Cancellation cancellation)
+  public ImageEdit fold(BlockStore blocks, Manifest source, SortedChanges changes, Supplier<String> names,
+      Cancellation cancellation)
       throws StorageException {
-    return Images.foldEdit(blocks, source, List.of(listedLayer(blocks, FOLD_BYTES, names)), liveBytes, Map.of());
+    return Images.foldEdit(blocks, source, List.of(listedLayer(blocks, FOLD_BYTES, names)), liveBytes,
+        Map.of());
   }
 
   @Override
-  public ImageEdit merge(BlockStore blocks, LayerMerge merge, Supplier<String> names, Cancellation cancellation)
+  public ImageEdit merge(BlockStore blocks, LayerMerge merge, Supplier<String> names,
+      Cancellation cancellation)
       throws StorageException {
     double inputBytes = 0;
     double untouched = 1;
@@ -74,12 +78,16 @@ final class GeneratedLayers extends LayerWork {
     }
     Layer first = merge.sources().getFirst();
     long from = first.hasFrom() ? first.getFrom().getKey().asReadOnlyByteBuffer().getLong() : 0;
-    long to = merge.isStepwise(sizes()) ? Math.min(KEYS, from + (long) (KEYS * (sizes().stepBytes() / inputBytes))) : KEYS;
+    long to = merge.isStepwise(sizes())
+        ? Math.min(KEYS, from + (long) (KEYS * (sizes().stepBytes() / inputBytes)))
+        : KEYS;
     double share = (double) (to - from) / KEYS;
     long outputBytes = (long) (share * liveBytes * (1 - untouched));
     mergedBytes += outputBytes;
     ImageEdit edit = merge.isStepwise(sizes())
-        ? merge.finishStep(blocks, new LayerMerge.Step(packs(from, to, outputBytes, names), to == KEYS ? null : SlotKey.of(0, key(to))),
+        ? merge.finishStep(blocks,
+            new LayerMerge.Step(packs(from, to, outputBytes, names),
+                to == KEYS ? null : SlotKey.of(0, key(to))),
             new TreeWriter(blocks, names, sizes().fanOut()))
         : merge.finishWhole(blocks, List.of(listedLayer(blocks, outputBytes, names)));
     largestMergeBytes = Math.max(largestMergeBytes, (long) (share * inputBytes));
@@ -92,7 +100,8 @@ final class GeneratedLayers extends LayerWork {
     for (long i = 0; i < count; i++) {
       long first = from + (to - from) / count * i;
       packs.add(IndexPageRef.newBuilder().setBlock(BlockRef.newBuilder().setObject(emptyObject(names.get())))
-          .setFirstKey(ByteString.copyFrom(key(first))).setLastKey(ByteString.copyFrom(key(first + (to - from) / count - 1)))
+          .setFirstKey(ByteString.copyFrom(key(first)))
+          .setLastKey(ByteString.copyFrom(key(first + (to - from) / count - 1)))
           .setRawBytes(bytes / count).setObjectBytes(bytes / count).build());
     }
     return packs;
@@ -105,7 +114,8 @@ final class GeneratedLayers extends LayerWork {
       list.addPacks(Pack.newBuilder().setObject(pack.getBlock().getObject()).setBytes(pack.getObjectBytes()));
     }
     try (Spool content = blocks.newSpool()) {
-      BlockRef block = blocks.encode(Block.PACK_LIST, ByteBuffer.wrap(list.build().toByteArray()), last, content);
+      BlockRef block = blocks.encode(Block.PACK_LIST, ByteBuffer.wrap(list.build().toByteArray()), last,
+          content);
       blocks.upload(last, content.content());
       return Layer.newBuilder().setPackList(block).setRawBytes(bytes).setStoredBytes(bytes).build();
     }

@@ -34,7 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ImagePropertyTest {
   private static final int KEYS = 600;
   private static final int ROUNDS = 25;
-  private static final List<Partitioning> SIZES = List.of(Partitioning.DEFAULT, new Partitioning(20_000, 3, 4000, 3),
+  private static final List<Partitioning> SIZES = List.of(Partitioning.DEFAULT,
+      new Partitioning(20_000, 3, 4000, 3),
       new Partitioning(600, 2, 100, 2));
   /** The head, the longest inline value, and the longest value that shares a value block, without and with its head. */
   private static final List<Integer> LENGTH_LIMITS = List.of(128, 256, 8192, 8192 + 128);
@@ -98,7 +99,8 @@ class ImagePropertyTest {
     for (int step = 0; step < steps && !LayerMerge.open(model.image).isEmpty(); step++) {
       List<LayerMerge> open = LayerMerge.open(model.image);
       Set<String> lost = new HashSet<>(model.store.objects.keySet());
-      model.image = open.get(random.nextInt(open.size())).run(model.blocks, model::newPack, sizes, () -> {}).applyTo(model.image);
+      model.image = open.get(random.nextInt(open.size())).run(model.blocks, model::newPack, sizes, () -> {})
+          .applyTo(model.image);
       model.collect();
       lost.removeAll(model.store.objects.keySet());
       assertThat(model.image.getRetired().getObjectsList()).containsExactlyInAnyOrderElementsOf(lost);

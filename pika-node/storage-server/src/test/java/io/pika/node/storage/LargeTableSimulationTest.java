@@ -53,10 +53,12 @@ class LargeTableSimulationTest {
     Map<String, Double> large = new Run(Integer.getInteger("pika.large.gigabytes", 1000), FOLDS).figures();
 
     StringBuilder table = new StringBuilder();
-    small.forEach((name, value) -> table.append(String.format(Locale.ROOT, "%-32s %10.2f %10.2f%n", name, value, large.get(name))));
+    small.forEach((name, value) -> table
+        .append(String.format(Locale.ROOT, "%-32s %10.2f %10.2f%n", name, value, large.get(name))));
     Files.writeString(Path.of("target", "large-table-simulation.txt"), table);
     assertThat(small).hasSize(8)
-        .allSatisfy((name, value) -> assertThat(large.get(name)).as(name).isPositive().isLessThanOrEqualTo(2 * value));
+        .allSatisfy((name, value) -> assertThat(large.get(name)).as(name).isPositive()
+            .isLessThanOrEqualTo(2 * value));
     assertThat(large.get("largest merge, MB")).isLessThanOrEqualTo(128);
     assertThat(large.get("heap, MB")).isLessThan(4);
     assertThat(large.get("requests per deleted object")).isLessThan(1);
@@ -88,11 +90,14 @@ class LargeTableSimulationTest {
       server = start(model);
       // As if some thousand manifests had written the objects.
       AtomicLong objects = new AtomicLong();
-      Image image = layers.image(server.blocks, () -> ObjectName.newPack(server.table.storage(), objects.incrementAndGet() / 16));
+      Image image = layers.image(server.blocks,
+          () -> ObjectName.newPack(server.table.storage(), objects.incrementAndGet() / 16));
       long number = objects.get() / 16 + 1;
       server.blocks.putManifest(ObjectName.manifest("t1/", number),
-          Manifest.newBuilder().setClusterId(ManualServer.CLUSTER).setTable(1).setSlotCount(ModelTable.SLOTS).setNumber(number)
-              .setGeneration(1).setImage(image.toBuilder().setRetired(Retired.newBuilder().setListFrom(number))).build());
+          Manifest.newBuilder().setClusterId(ManualServer.CLUSTER).setTable(1).setSlotCount(ModelTable.SLOTS)
+              .setNumber(number)
+              .setGeneration(1)
+              .setImage(image.toBuilder().setRetired(Retired.newBuilder().setListFrom(number))).build());
     }
 
     private ManualServer start(ModelTable table) {
@@ -118,7 +123,8 @@ class LargeTableSimulationTest {
       heapEvery = 0;
       figures.put("requests per deleted object", (double) collectorRequests / Math.max(1, deleted));
       figures.put("largest merge, MB", layers.largestMergeBytes / 1048576.0);
-      figures.put("bytes merged per byte folded", (double) layers.mergedBytes / (folds * GeneratedLayers.FOLD_BYTES));
+      figures.put("bytes merged per byte folded",
+          (double) layers.mergedBytes / (folds * GeneratedLayers.FOLD_BYTES));
       assertNothingIsLostOrLeaked();
       return figures;
     }
@@ -141,7 +147,7 @@ class LargeTableSimulationTest {
       } while (server.uploader.collect(windowStartMs) || server.isCollecting());
     }
 
-  /** Each branch outlives the retention, so the collector has to keep what it shares. */
+    /** Each branch outlives the retention, so the collector has to keep what it shares. */
     private void branch() throws Exception {
       long cutMs = model.clockMs - random.nextInt(RETENTION / 2);
       ModelTable branch = model.branch((int) model.clockMs, cutMs);
@@ -179,7 +185,8 @@ class LargeTableSimulationTest {
       server = start(model);
       collect(Long.MAX_VALUE);
       Set<String> expected = ManifestContents.objects(server.blocks, server.table.fetchManifest());
-      assertThat(new HashSet<>(files.list("t1/data/")).equals(expected)).as("the store has the head's objects and no others").isTrue();
+      assertThat(new HashSet<>(files.list("t1/data/")).equals(expected))
+          .as("the store has the head's objects and no others").isTrue();
     }
 
     private long count(Action action) throws Exception {
@@ -202,9 +209,11 @@ class LargeTableSimulationTest {
     /** Without the objects, which the store holds in the same heap. */
     private long liveHeap() {
       System.gc();
-      return ManagementFactory.getMemoryPoolMXBeans().stream().filter(pool -> pool.getType() == MemoryType.HEAP)
+      return ManagementFactory.getMemoryPoolMXBeans().stream()
+          .filter(pool -> pool.getType() == MemoryType.HEAP)
           .mapToLong(pool -> pool.getCollectionUsage().getUsed()).sum()
-          - files.objects.entrySet().stream().mapToLong(object -> OBJECT_BYTES + object.getKey().length() + object.getValue().length).sum();
+          - files.objects.entrySet().stream()
+              .mapToLong(object -> OBJECT_BYTES + object.getKey().length() + object.getValue().length).sum();
     }
 
     @Override
@@ -232,7 +241,8 @@ class LargeTableSimulationTest {
     @Override
     public List<String> list(String prefix, String after, int limit) throws ObjectStoreException {
       request();
-      return files.objects.tailMap(after.isEmpty() ? prefix : after, false).keySet().stream().takeWhile(key -> key.startsWith(prefix))
+      return files.objects.tailMap(after.isEmpty() ? prefix : after, false).keySet().stream()
+          .takeWhile(key -> key.startsWith(prefix))
           .limit(limit).toList();
     }
 

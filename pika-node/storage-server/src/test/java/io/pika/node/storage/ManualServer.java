@@ -73,7 +73,8 @@ final class ManualServer {
 
   /** Must precede the uploader's first use. Collections then wait for {@link #runCollection}. */
   ManualServer with(LayerWork work) {
-    uploader = new TableUploader(table, new TableUploader.Executors(folds::add, merges::add, collections::add), work);
+    uploader = new TableUploader(table,
+        new TableUploader.Executors(folds::add, merges::add, collections::add), work);
     return this;
   }
 

@@ -220,7 +220,8 @@ class StoredTableTest {
   /** By a new server with that cache directory. */
   private int dataRequestsOfALoad(Path cache) throws StorageException {
     AtomicInteger requests = new AtomicInteger();
-    store.before = (method, key) -> requests.addAndGet(method.equals("GET") && key.contains("/data/") ? 1 : 0);
+    store.before = (method, key) -> requests
+        .addAndGet(method.equals("GET") && key.contains("/data/") ? 1 : 0);
     new ManualServer(directory, model, 2,
         _ -> new BlockStore(store, new DiskCache(cache, ManualServer.CACHE_BYTES))).assertLoadsTheModel();
     return requests.get();

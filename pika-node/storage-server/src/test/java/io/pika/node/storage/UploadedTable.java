@@ -96,7 +96,8 @@ public final class UploadedTable {
 
   /** The value does not compress. */
   public void put(int slot, String key, int valueBytes) {
-    model.write(slot, new LogRecord.Put(ModelTable.bytes(key), ModelTable.noise(model.extent().end(), valueBytes)));
+    model.write(slot,
+        new LogRecord.Put(ModelTable.bytes(key), ModelTable.noise(model.extent().end(), valueBytes)));
   }
 
   public void delete(int slot, String key) {
@@ -121,7 +122,8 @@ public final class UploadedTable {
     server.runFold();
     server.runMerge();
     server.runCollection();
-    return server.uploader.isFolding() || server.uploader.needsMaintenance(FoldPolicy.SUSPENDED, server.windowStartMs);
+    return server.uploader.isFolding()
+        || server.uploader.needsMaintenance(FoldPolicy.SUSPENDED, server.windowStartMs);
   }
 
   public void drop() throws StorageException {

@@ -70,7 +70,8 @@ final class RemotePrefetches {
   private void pause(int table, CompletableFuture<Boolean> ended) {
     int count = timeouts.merge(table, overdue.merge(table, 1, Integer::sum) == 1 ? 1 : 0, Integer::sum);
     long pauseMs = maxWait.toMillis() * ((1L << Math.clamp(count - 1L, 0, MAX_PAUSE_DOUBLINGS)) - 1);
-    var _ = ended.thenRunAsync(() -> overdue.computeIfPresent(table, (_, left) -> left == 1 ? null : left - 1),
+    var _ = ended.thenRunAsync(
+        () -> overdue.computeIfPresent(table, (_, left) -> left == 1 ? null : left - 1),
         CompletableFuture.delayedExecutor(pauseMs, TimeUnit.MILLISECONDS, Runnable::run));
   }
 }

@@ -39,7 +39,8 @@ public final class Fetcher implements AutoCloseable {
   private static final int PARALLEL_CALLS = 16;
   private static final int KEYS_PER_CALL = 1024;
   private static final int BYTES_PER_CALL = 1 << 20;
-  private static final int SMALL_VALUE_BYTES = TableReads.SMALL_READ_VALUE_BYTES - TableReads.SMALL_READ_BYTES;
+  private static final int SMALL_VALUE_BYTES = TableReads.SMALL_READ_VALUE_BYTES
+      - TableReads.SMALL_READ_BYTES;
   /** Above this size, only what the first command needs is fetched. */
   private static final long LARGE_BYTES = 8 << 20;
   private static final long MIN_RANGE_BYTES = 8 << 10;
@@ -372,7 +373,8 @@ public final class Fetcher implements AutoCloseable {
     return values.subList(0, kept);
   }
 
-  private FetchedRows.Page readRange(Source source, Span span, long enoughBytes, long wantedBytes, Size size) {
+  private FetchedRows.Page readRange(Source source, Span span, long enoughBytes, long wantedBytes,
+      Size size) {
     NavigableMap<byte[], byte[]> rows = new TreeMap<>(Layout.ORDER);
     long read = 0;
     try (EngineIterator iterator = engine.iterate(source.slot.prefix(), span.from(), span.to())) {

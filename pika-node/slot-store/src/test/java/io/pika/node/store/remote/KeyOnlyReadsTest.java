@@ -59,7 +59,8 @@ class KeyOnlyReadsTest {
       assertThat(length(node, KEYS)).isNegative();
       assertNoValueWasFetched(node);
 
-      node.write(0, keys -> assertThat(Objects.requireNonNull(keys.find(name(0))).value()).hasSize(VALUE_BYTES));
+      node.write(0,
+          keys -> assertThat(Objects.requireNonNull(keys.find(name(0))).value()).hasSize(VALUE_BYTES));
       node.write(0, keys -> keys.put(name(1), Entry.string(new byte[500], 0)));
       assertThat(length(node, 1)).isEqualTo(500);
       node.store.flush();
@@ -121,7 +122,8 @@ class KeyOnlyReadsTest {
   @Test
   void aLargeNumberOfExpiringKeysIsEstimated() throws Exception {
     int keys = 200_000;
-    try (Activation node = wakeWith(false, keys, i -> Entry.string(new byte[0], i % 4 == 0 ? 0 : EXPIRY_MS))) {
+    try (
+        Activation node = wakeWith(false, keys, i -> Entry.string(new byte[0], i % 4 == 0 ? 0 : EXPIRY_MS))) {
       SlotStatistics.Expiring expiring = new SlotStatistics(node.store).expiring(Activation.TABLE, 0, 1);
 
       assertThat(expiring.keys()).isCloseTo(keys * 3L / 4, withinPercentage(5));

@@ -274,9 +274,7 @@ final class CacheIndex {
     }
   }
 
-  private boolean isOverfull() {
-    return usedBytes > capacityBytes || heapBytes > maxHeapBytes;
-  }
+  private boolean isOverfull() { return usedBytes > capacityBytes || heapBytes > maxHeapBytes; }
 
   synchronized void evictOldest(long bytes) {
     long targetBytes = usedBytes - bytes;

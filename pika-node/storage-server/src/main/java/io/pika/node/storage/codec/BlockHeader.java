@@ -18,6 +18,8 @@ public final class BlockHeader {
     boolean encrypted = version == Block.ENCRYPTED_VERSION
         || (version == Block.SEGMENTED_VERSION && object.get(Block.HEADER_BYTES) != 0);
     // In both versions, one byte lies between the header and the id.
-    return encrypted ? Optional.of(KeyId.read(object.slice(Block.HEADER_BYTES + 1, KeyId.BYTES))) : Optional.empty();
+    return encrypted
+        ? Optional.of(KeyId.read(object.slice(Block.HEADER_BYTES + 1, KeyId.BYTES)))
+        : Optional.empty();
   }
 }

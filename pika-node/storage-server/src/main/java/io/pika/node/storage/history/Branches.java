@@ -26,7 +26,7 @@ public final class Branches {
   public Manifest share(String sourcePrefix, Manifest content, String targetPrefix) throws StorageException {
     if (new References(blocks).acquire(targetPrefix, sourcePrefix, content)) {
 
-  new Manifests(blocks, sourcePrefix).checkRetained(content);
+      new Manifests(blocks, sourcePrefix).checkRetained(content);
     }
     return start(targetPrefix, content.toBuilder().setOriginPrefix(sourcePrefix).build());
   }

@@ -15,12 +15,14 @@ import java.util.Set;
  */
 record Candidates(Set<String> retired, long listFrom, long listTo) {
   /** Empty if a manifest is missing or damaged, or does not say what it has retired. */
-  static Optional<Candidates> of(Manifests manifests, List<ArchivedManifest> expired, ArchivedManifest next) throws StorageException {
+  static Optional<Candidates> of(Manifests manifests, List<ArchivedManifest> expired, ArchivedManifest next)
+      throws StorageException {
     Optional<Manifest> read = read(manifests, next);
     return read.isEmpty() ? Optional.empty() : of(manifests, expired, read.get());
   }
 
-  static Optional<Candidates> of(Manifests manifests, List<ArchivedManifest> expired, Manifest next) throws StorageException {
+  static Optional<Candidates> of(Manifests manifests, List<ArchivedManifest> expired, Manifest next)
+      throws StorageException {
     Set<String> retired = new HashSet<>();
     Manifest later = next;
     for (ArchivedManifest archived : expired.reversed()) {
@@ -32,10 +34,12 @@ record Candidates(Set<String> retired, long listFrom, long listTo) {
       manifest.getDeltasList().forEach(delta -> retired.add(delta.getBlock().getObject()));
       later = manifest;
     }
-    return Optional.of(new Candidates(retired, later.getImage().getRetired().getListFrom(), ManifestContents.settledBelow(next)));
+    return Optional.of(new Candidates(retired, later.getImage().getRetired().getListFrom(),
+        ManifestContents.settledBelow(next)));
   }
 
-  private static Optional<Manifest> read(Manifests manifests, ArchivedManifest archived) throws StorageException {
+  private static Optional<Manifest> read(Manifests manifests, ArchivedManifest archived)
+      throws StorageException {
     try {
       return manifests.find(archived);
     } catch (StorageException e) {

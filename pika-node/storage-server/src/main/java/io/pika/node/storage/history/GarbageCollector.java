@@ -63,8 +63,11 @@ public final class GarbageCollector {
     deletesLeft = Integer.MAX_VALUE;
     Manifests manifests = new Manifests(blocks, prefix);
     Manifest oldest = manifests.oldestRetained(head);
-    List<ArchivedManifest> expired = ManifestContents.partitionedLayers(oldest).isEmpty() ? List.of() : expired(manifests, head);
-    if (expired.isEmpty() || expired.getFirst().number() / MANIFESTS_PER_SWEEP != oldest.getNumber() / MANIFESTS_PER_SWEEP) {
+    List<ArchivedManifest> expired = ManifestContents.partitionedLayers(oldest).isEmpty()
+        ? List.of()
+        : expired(manifests, head);
+    if (expired.isEmpty()
+        || expired.getFirst().number() / MANIFESTS_PER_SWEEP != oldest.getNumber() / MANIFESTS_PER_SWEEP) {
       return sweepLive(prefix, head, oldest);
     }
     ReachableObjects live = new ReachableObjects(blocks, manifests, oldest);
@@ -79,9 +82,11 @@ public final class GarbageCollector {
         return sweepLive(prefix, head, oldest);
       }
       long settledBelow = ManifestContents.settledBelow(oldest);
-      if (!deleteData(prefix, candidates.get().listFrom(), Math.min(settledBelow, candidates.get().listTo()), live::removeFrom)
+      if (!deleteData(prefix, candidates.get().listFrom(), Math.min(settledBelow, candidates.get().listTo()),
+          live::removeFrom)
           || !deleteUnused(prefix, candidates.get().retired().stream()
-              .filter(key -> key.startsWith(prefix) && isSettled(prefix, key, settledBelow)).toList(), live::removeFrom)
+              .filter(key -> key.startsWith(prefix) && isSettled(prefix, key, settledBelow)).toList(),
+              live::removeFrom)
           || !releaseLinks(prefix, live.owners())) {
         return false;
       }
@@ -127,7 +132,8 @@ public final class GarbageCollector {
   private boolean sweepLive(String prefix, Manifest head, Manifest oldest) throws StorageException {
     Manifests manifests = new Manifests(blocks, prefix);
     ReachableObjects live = new ReachableObjects(blocks, manifests, oldest);
-    if (!deleteData(prefix, 0, ManifestContents.settledBelow(oldest), live::removeFrom) || !releaseLinks(prefix, live.owners())) {
+    if (!deleteData(prefix, 0, ManifestContents.settledBelow(oldest), live::removeFrom)
+        || !releaseLinks(prefix, live.owners())) {
       return false;
     }
     deleteExpired(prefix, expired(manifests, head));
@@ -135,7 +141,8 @@ public final class GarbageCollector {
   }
 
   private static List<ArchivedManifest> expired(Manifests manifests, Manifest head) throws StorageException {
-    return manifests.oldestArchived().stream().filter(archived -> archived.number() < head.getHistoryFrom()).toList();
+    return manifests.oldestArchived().stream().filter(archived -> archived.number() < head.getHistoryFrom())
+        .toList();
   }
 
   /** These go last: after a crash they show that a collection is unfinished. */
@@ -174,11 +181,15 @@ public final class GarbageCollector {
 
   /** They are listed before the references, which a standby writes first. In a replica, a reference may not have arrived yet. */
   private boolean deleteCopies(String prefix) throws StorageException {
-    for (Listing keys = new Listing(blocks, prefix + CopyName.DIRECTORY); !blocks.isReplica() && keys.hasNext();) {
-      List<CopyName> copies = keys.take(BATCH_OBJECTS).stream().flatMap(key -> CopyName.parse(key).stream()).toList();
-      Set<String> unused = copies.stream().map(CopyName::original).collect(Collectors.toCollection(HashSet::new));
+    for (Listing keys = new Listing(blocks, prefix + CopyName.DIRECTORY); !blocks.isReplica()
+        && keys.hasNext();) {
+      List<CopyName> copies = keys.take(BATCH_OBJECTS).stream().flatMap(key -> CopyName.parse(key).stream())
+          .toList();
+      Set<String> unused = copies.stream().map(CopyName::original)
+          .collect(Collectors.toCollection(HashSet::new));
       if (!references.removeShared(prefix, unused, _ -> true)
-          || !deleteInBatch(copies.stream().filter(copy -> unused.contains(copy.original())).map(CopyName::key).toList())) {
+          || !deleteInBatch(
+              copies.stream().filter(copy -> unused.contains(copy.original())).map(CopyName::key).toList())) {
         return false;
       }
     }
@@ -187,7 +198,8 @@ public final class GarbageCollector {
 
   /** Lists the data whose numbers are in [from, to). */
   private boolean deleteData(String prefix, long from, long to, Filter live) throws StorageException {
-    Listing keys = new Listing(blocks, prefix + ObjectName.DATA, from == 0 ? "" : ObjectName.dataFrom(prefix, from));
+    Listing keys = new Listing(blocks, prefix + ObjectName.DATA,
+        from == 0 ? "" : ObjectName.dataFrom(prefix, from));
     List<String> batch = new ArrayList<>();
     while (keys.hasNext()) {
       ObjectName name = ObjectName.parse(prefix, keys.next()).orElse(null);
@@ -232,7 +244,8 @@ public final class GarbageCollector {
   /** A tree's pages and packs can have different owners, and the packs are protected only through the pages. So such links go together. */
   private boolean releaseLinks(String holder, Set<String> ownersInUse) throws StorageException {
     List<References.Link> links = references.links(holder);
-    boolean needsTrees = links.stream().anyMatch(link -> link.hasTrees() && ownersInUse.contains(link.ownerPrefix()));
+    boolean needsTrees = links.stream()
+        .anyMatch(link -> link.hasTrees() && ownersInUse.contains(link.ownerPrefix()));
     for (References.Link link : links) {
       if (!ownersInUse.contains(link.ownerPrefix()) && !(needsTrees && link.hasTrees())) {
         // Not counted, because each call repeats it for every ancestor until the link is gone.
@@ -253,7 +266,8 @@ public final class GarbageCollector {
       return sweepOwner(owner, link.manifest());
     }
     List<String> unused = copies.unused(owner).orElse(null);
-    return unused != null && deleteInBatch(unused) && (blocks.isReplica() || sweepOwner(owner, link.manifest()));
+    return unused != null && deleteInBatch(unused)
+        && (blocks.isReplica() || sweepOwner(owner, link.manifest()));
   }
 
   /** The owner may be suspended or dropped, so whoever releases its objects also deletes them. While it retains the
@@ -265,7 +279,8 @@ public final class GarbageCollector {
         return sweepDropped(prefix);
       }
       Optional<Manifest> head = manifests.newest();
-      return head.isEmpty() || (sharedManifest > 0 && !manifests.precedesHistory(sharedManifest)) || sweepLive(prefix, head.get());
+      return head.isEmpty() || (sharedManifest > 0 && !manifests.precedesHistory(sharedManifest))
+          || sweepLive(prefix, head.get());
     } catch (StorageException e) {
       if (e.kind() != StorageException.Kind.BROKEN) {
         throw e;

@@ -43,9 +43,11 @@ public final class ManifestContents {
   }
 
   /** Like {@link #objects}, without those of partitioned layers. So it does not grow with the table. */
-  static NavigableSet<String> unpartitionedObjects(BlockStore blocks, Manifest manifest) throws StorageException {
+  static NavigableSet<String> unpartitionedObjects(BlockStore blocks, Manifest manifest)
+      throws StorageException {
     NavigableSet<String> objects = new TreeSet<>(Images.objects(blocks,
-        Images.layers(manifest.getImage()).stream().filter(layer -> !PackTree.isPartitioned(layer)).toList()).keySet());
+        Images.layers(manifest.getImage()).stream().filter(layer -> !PackTree.isPartitioned(layer)).toList())
+        .keySet());
     manifest.getDeltasList().forEach(delta -> objects.add(delta.getBlock().getObject()));
     return objects;
   }
@@ -83,7 +85,7 @@ public final class ManifestContents {
     Set<String> oldest = oldestPack(blocks, manifest);
     NavigableSet<String> unseen = oldest.isEmpty() ? objects(blocks, manifest) : new TreeSet<>(oldest);
 
-  for (int page = 0; page < MAX_CHECKED_PAGES && !unseen.isEmpty(); page++) {
+    for (int page = 0; page < MAX_CHECKED_PAGES && !unseen.isEmpty(); page++) {
       String first = unseen.first();
       String justBefore = first.substring(0, first.length() - 1);
       blocks.listKeys(ObjectName.prefixOf(first) + ObjectName.DATA, justBefore, Listing.PAGE_KEYS)
@@ -122,7 +124,8 @@ public final class ManifestContents {
   }
 
   /** Lists one directory of each owner. Each page starts at the first of the objects that no page has passed. */
-  private static void removeListed(BlockStore blocks, NavigableSet<String> objects, UnaryOperator<String> keyStart,
+  private static void removeListed(BlockStore blocks, NavigableSet<String> objects,
+      UnaryOperator<String> keyStart,
       Function<String, Optional<String>> objectOfKey) throws StorageException {
     String after = "";
     for (String object : List.copyOf(objects)) {
@@ -130,7 +133,8 @@ public final class ManifestContents {
       String directory = start.substring(0, start.lastIndexOf('/') + 1);
       while (objects.contains(object) && after.compareTo(start + Character.MAX_VALUE) < 0) {
         String justBefore = start.substring(0, start.length() - 1);
-        List<String> keys = blocks.listKeys(directory, after.compareTo(justBefore) > 0 ? after : justBefore, Listing.PAGE_KEYS);
+        List<String> keys = blocks.listKeys(directory, after.compareTo(justBefore) > 0 ? after : justBefore,
+            Listing.PAGE_KEYS);
         keys.forEach(key -> objectOfKey.apply(key).ifPresent(objects::remove));
         after = keys.size() < Listing.PAGE_KEYS ? directory + Character.MAX_VALUE : keys.getLast();
       }

@@ -89,13 +89,14 @@ public final class ObjectCopies {
     List<CopyName> copies = new ArrayList<>();
     keys.forEach(key -> CopyName.parse(key).filter(copy -> !replica || copy.cluster().equals(cluster))
         .ifPresent(copies::add));
-    Set<String> unneeded = copies.stream().map(CopyName::original).collect(Collectors.toCollection(HashSet::new));
+    Set<String> unneeded = copies.stream().map(CopyName::original)
+        .collect(Collectors.toCollection(HashSet::new));
     if (!new References(blocks).removeShared(owner, unneeded,
         holder -> replica ? !isForeign(holder) : !clusterOf(holder).equals(clusterOf(owner)))) {
       return Optional.empty();
     }
     return Optional.of(copies.stream().filter(copy -> unneeded.contains(copy.original())).map(CopyName::key)
 
-  .toList());
+        .toList());
   }
 }

@@ -42,7 +42,8 @@ final class ReachableObjects {
   /** The prefixes of the objects. */
   Set<String> owners() {
     return Stream.concat(unpartitioned.stream().map(ObjectName::prefixOf),
-        ManifestContents.partitionedLayers(manifest).stream().flatMap(layer -> layer.getOwnersList().stream()))
+        ManifestContents.partitionedLayers(manifest).stream()
+            .flatMap(layer -> layer.getOwnersList().stream()))
         .collect(Collectors.toSet());
   }
 }

@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  * link, {@code HOLDER/links/ID.link}, names that reference. It is written before it and deleted after it, so a crash leaks no reference.
  */
 final class References {
-  
+
   private static final String REFERENCES = "refs/";
   private static final String LINKS = "links/";
 
@@ -57,7 +57,8 @@ final class References {
   boolean acquire(String holder, String sourcePrefix, Manifest content) throws StorageException {
     Map<String, Reference.Builder> byOwner = byOwner(ManifestContents.unpartitionedObjects(blocks, content));
     for (Layer layer : ManifestContents.partitionedLayers(content)) {
-      layer.getOwnersList().forEach(owner -> byOwner.computeIfAbsent(owner, _ -> Reference.newBuilder()).addTrees(PackTree.ref(layer)));
+      layer.getOwnersList().forEach(
+          owner -> byOwner.computeIfAbsent(owner, _ -> Reference.newBuilder()).addTrees(PackTree.ref(layer)));
     }
     byOwner.computeIfPresent(sourcePrefix, (_, reference) -> reference.setManifest(content.getNumber()));
     put(holder, byOwner);
@@ -66,7 +67,8 @@ final class References {
 
   private static Map<String, Reference.Builder> byOwner(Set<String> objects) {
     Map<String, Reference.Builder> byOwner = new TreeMap<>();
-    objects.forEach(key -> byOwner.computeIfAbsent(ObjectName.prefixOf(key), _ -> Reference.newBuilder()).addObjects(key));
+    objects.forEach(key -> byOwner.computeIfAbsent(ObjectName.prefixOf(key), _ -> Reference.newBuilder())
+        .addObjects(key));
     return byOwner;
   }
 
@@ -106,7 +108,8 @@ final class References {
   List<Link> links(String holder) throws StorageException {
     List<Link> links = new ArrayList<>();
     for (String key : new Listing(blocks, holder + LINKS).toList()) {
-      find(key).ifPresent(link -> links.add(new Link(key, link.getObjects(0), link.getTreesCount() > 0, link.getManifest())));
+      find(key).ifPresent(
+          link -> links.add(new Link(key, link.getObjects(0), link.getTreesCount() > 0, link.getManifest())));
     }
     return links;
   }
@@ -142,7 +145,8 @@ final class References {
     try {
       return PackTree.pagesIn(blocks).read(page);
     } catch (StorageException e) {
-      if (e.kind() == StorageException.Kind.BROKEN && !ManifestContents.missing(blocks, Set.of(page.getObject())).isEmpty()) {
+      if (e.kind() == StorageException.Kind.BROKEN
+          && !ManifestContents.missing(blocks, Set.of(page.getObject())).isEmpty()) {
         return List.of();
       }
       throw e;

@@ -116,7 +116,8 @@ public final class ImageReader {
       return new ImageCursor(List.of(), scan, 0);
     }
     List<Scan> parts = split(scan);
-    return new ImageCursor(within(parts.getFirst()).seekSources(parts.getFirst()), parts.getFirst(), Long.MAX_VALUE)
+    return new ImageCursor(within(parts.getFirst()).seekSources(parts.getFirst()), parts.getFirst(),
+        Long.MAX_VALUE)
         .followedBy(parts.subList(1, parts.size()), part -> within(part).seekSources(part))
         .passingAtMost(blocks.mode().maxSteps());
   }
@@ -126,7 +127,8 @@ public final class ImageReader {
     List<Scan> parts = new ArrayList<>(1);
     SlotKey from = scan.from();
     if (hasOpenMerge()) {
-      for (SlotKey bound : layers.stream().flatMap(layer -> Stream.of(Bounds.from(layer), Bounds.to(layer))).sorted().toList()) {
+      for (SlotKey bound : layers.stream().flatMap(layer -> Stream.of(Bounds.from(layer), Bounds.to(layer)))
+          .sorted().toList()) {
         if (bound.compareTo(from) > 0 && bound.compareTo(scan.to()) < 0) {
           parts.add(new Scan(from, bound, scan.direction()));
           from = bound;
@@ -148,7 +150,8 @@ public final class ImageReader {
 
   private ImageReader within(Scan part) {
     return hasOpenMerge()
-        ? new ImageReader(blocks, layers.stream().filter(layer -> Bounds.covers(layer, part.from())).toList(), maxValueBytes)
+        ? new ImageReader(blocks, layers.stream().filter(layer -> Bounds.covers(layer, part.from())).toList(),
+            maxValueBytes)
         : this;
   }
 

@@ -79,7 +79,8 @@ public final class Images {
     return objects(blocks, layers(image));
   }
 
-  public static SortedMap<String, Long> objects(BlockStore blocks, List<Layer> layers) throws StorageException {
+  public static SortedMap<String, Long> objects(BlockStore blocks, List<Layer> layers)
+      throws StorageException {
     SortedMap<String, Long> objects = new TreeMap<>();
     for (Layer layer : layers) {
       if (PackTree.isPartitioned(layer)) {

@@ -52,7 +52,9 @@ final class IndexCursor {
 
   /** For a reverse scan that has passed the first chunk: whether a deleted gap reaches from there down to the layer's bound. */
   boolean endsInDeletedGap() throws StorageException {
-    IndexEntry first = lowerBound == null || scan.isForward() ? null : new IndexCursor(layer, Scan.ALL).seek(SlotKey.MIN);
+    IndexEntry first = lowerBound == null || scan.isForward()
+        ? null
+        : new IndexCursor(layer, Scan.ALL).seek(SlotKey.MIN);
     return first != null && first.deletedBefore();
   }
 

@@ -198,8 +198,10 @@ final class IndexNode implements MemoryCache.Value {
     int slot = (int) number(at[ChunkRef.SLOT_FIELD_NUMBER]);
     byte[] firstKey = copy(at[ChunkRef.FIRST_KEY_FIELD_NUMBER]);
     if (!isLeaf) {
-      return new IndexEntry(block(index), slot, firstKey, (int) number(at[IndexPageRef.LAST_SLOT_FIELD_NUMBER]),
-          copy(at[IndexPageRef.LAST_KEY_FIELD_NUMBER]), number(at[IndexPageRef.RAW_BYTES_FIELD_NUMBER]), EMPTY,
+      return new IndexEntry(block(index), slot, firstKey,
+          (int) number(at[IndexPageRef.LAST_SLOT_FIELD_NUMBER]),
+          copy(at[IndexPageRef.LAST_KEY_FIELD_NUMBER]), number(at[IndexPageRef.RAW_BYTES_FIELD_NUMBER]),
+          EMPTY,
           false, null, EMPTY);
     }
     return new IndexEntry(block(index), slot, firstKey, slot, copy(at[ChunkRef.LAST_KEY_FIELD_NUMBER]),
@@ -296,7 +298,8 @@ final class IndexNode implements MemoryCache.Value {
     if (filter < 0) {
       return entry(index).mayAffect(from, to, hash);
     }
-    return BloomFilter.mayContain(bytes, MessageBytes.start(bytes, filter), MessageBytes.length(bytes, filter),
+    return BloomFilter.mayContain(bytes, MessageBytes.start(bytes, filter),
+        MessageBytes.length(bytes, filter),
         hash)
         && compare(to, (int) number(field(index, varintTag(ChunkRef.SLOT_FIELD_NUMBER))),
             field(index, bytesTag(ChunkRef.FIRST_KEY_FIELD_NUMBER))) >= 0;

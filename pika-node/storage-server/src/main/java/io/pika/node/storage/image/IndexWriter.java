@@ -112,7 +112,8 @@ final class IndexWriter {
     for (int first = 0; first < written.size();) {
       List<IndexPageRef> group = group(written.subList(first, written.size()));
       for (IndexPageRef each : group) {
-        parent.add(downloadedWith(each, group.getFirst().getBlock().getOffset(), end(group.getLast().getBlock())));
+        parent.add(
+            downloadedWith(each, group.getFirst().getBlock().getOffset(), end(group.getLast().getBlock())));
       }
       first += group.size();
     }

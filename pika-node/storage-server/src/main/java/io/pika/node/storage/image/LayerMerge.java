@@ -104,19 +104,23 @@ public final class LayerMerge {
     return hasBounds() || Images.rawBytes(inputs) > sizes.stepBytes();
   }
 
-  public ImageEdit run(BlockStore blocks, Supplier<String> names, Cancellation cancellation) throws StorageException {
+  public ImageEdit run(BlockStore blocks, Supplier<String> names, Cancellation cancellation)
+      throws StorageException {
     return run(blocks, names, Partitioning.DEFAULT, cancellation);
   }
 
   /** Blocks until the new objects are uploaded, with the supplied keys. */
-  public ImageEdit run(BlockStore blocks, Supplier<String> names, Partitioning sizes, Cancellation cancellation)
+  public ImageEdit run(BlockStore blocks, Supplier<String> names, Partitioning sizes,
+      Cancellation cancellation)
       throws StorageException {
     if (hasBounds() || (blocks.writesSections() && isStepwise(sizes))) {
       try (MergeStep step = new MergeStep(blocks, names, sizes, tombstones)) {
-        return finishStep(blocks, step.run(sources(), cancellation), new TreeWriter(blocks, names, sizes.fanOut()));
+        return finishStep(blocks, step.run(sources(), cancellation),
+            new TreeWriter(blocks, names, sizes.fanOut()));
       }
     }
-    List<Pack> listed = Images.packs(blocks, inputs.stream().filter(layer -> !PackTree.isPartitioned(layer)).toList());
+    List<Pack> listed = Images.packs(blocks,
+        inputs.stream().filter(layer -> !PackTree.isPartitioned(layer)).toList());
     try (LayerWriter writer = new LayerWriter(blocks, worthKeeping(listed), names)) {
       writer.addAll(new ImageReader(blocks, inputs).bulkSources(Scan.ALL), tombstones, cancellation);
       return finishWhole(blocks, writer.finish());
@@ -166,7 +170,8 @@ public final class LayerMerge {
   }
 
   /** Null if nothing is left. A layer that is not partitioned keeps its packs until the merge ends. */
-  private static Layer.@Nullable Builder restOf(BlockStore blocks, Layer source, SlotKey from, Map<String, Long> retired)
+  private static Layer.@Nullable Builder restOf(BlockStore blocks, Layer source, SlotKey from,
+      Map<String, Long> retired)
       throws StorageException {
     if (from.compareTo(Bounds.from(source)) <= 0) {
       return source.toBuilder();
@@ -220,6 +225,7 @@ public final class LayerMerge {
     long liveBytes = onlyLiveData ? Images.rawBytes(output) : Images.liveBytes(current);
     layers.addAll(at, output);
     Image.Builder image = current.toBuilder();
-    return Images.assemble(retired == null ? image.clearRetired() : image.setRetired(retired), layers, liveBytes);
+    return Images.assemble(retired == null ? image.clearRetired() : image.setRetired(retired), layers,
+        liveBytes);
   }
 }

@@ -121,9 +121,10 @@ final class LayerReader {
   private BlockReader.Range withAdjacentPages(BlockRef page, BlockReader.Range range) {
     long from = Math.min(range.from(), page.getOffset() - page.getIndexBytesBefore());
     long to = Math.max(range.to(), page.getOffset() + page.getLength() + page.getIndexBytesAfter());
-    return from >= 0 && to - from <= (indexAccess.fillsCache() ? BlockReader.MAX_GET_BYTES : MAX_UNCACHED_BYTES)
-        ? new BlockReader.Range(from, to)
-        : range;
+    return from >= 0
+        && to - from <= (indexAccess.fillsCache() ? BlockReader.MAX_GET_BYTES : MAX_UNCACHED_BYTES)
+            ? new BlockReader.Range(from, to)
+            : range;
   }
 
   /** The first chunk that is not entirely before a key, or null. */

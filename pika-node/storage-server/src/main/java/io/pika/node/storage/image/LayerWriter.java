@@ -134,7 +134,8 @@ final class LayerWriter implements AutoCloseable {
   /** Uploads the pack, which must have an entry, and returns its node for the layer's tree. */
   IndexPageRef finishPack() throws StorageException {
     endChunk();
-    return index.finish().toBuilder().setObjectBytes(packs.finishAlone()).setHasTombstones(hasTombstones).build();
+    return index.finish().toBuilder().setObjectBytes(packs.finishAlone()).setHasTombstones(hasTombstones)
+        .build();
   }
 
   @Override

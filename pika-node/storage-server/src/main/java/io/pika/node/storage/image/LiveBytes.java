@@ -35,7 +35,8 @@ final class LiveBytes implements AutoCloseable {
     this.sampled = layer;
     this.newer = newer.stream().map(each -> {
       LayerReader reader = new LayerReader(blocks, each, Access.POINT);
-      return new Newer(each, new IndexCursor(reader, Scan.ALL), new LayerSource(reader, Scan.ALL, Access.BULK, 0, 0));
+      return new Newer(each, new IndexCursor(reader, Scan.ALL),
+          new LayerSource(reader, Scan.ALL, Access.BULK, 0, 0));
     }).toList();
   }
 

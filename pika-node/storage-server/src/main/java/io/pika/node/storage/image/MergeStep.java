@@ -34,7 +34,8 @@ final class MergeStep implements AutoCloseable {
   /** Whether the output has an entry for the key that was passed last. */
   private boolean wroteLastKey;
 
-  MergeStep(BlockStore blocks, Supplier<String> names, Partitioning sizes, LayerWriter.Tombstones tombstones) {
+  MergeStep(BlockStore blocks, Supplier<String> names, Partitioning sizes,
+      LayerWriter.Tombstones tombstones) {
     this.blocks = blocks;
     this.names = names;
     this.sizes = sizes;
@@ -50,13 +51,18 @@ final class MergeStep implements AutoCloseable {
     List<Deque<IndexPageRef>> upcoming = new ArrayList<>();
     for (Layer layer : inputs) {
       upcoming.add(new ArrayDeque<>(
-          PackTree.isPartitioned(layer) ? PackTree.of(blocks, layer).firstPacks(sizes.stepPacks()) : List.of()));
+          PackTree.isPartitioned(layer)
+              ? PackTree.of(blocks, layer).firstPacks(sizes.stepPacks())
+              : List.of()));
     }
-    
-    SlotKey limit = upcoming.stream().filter(ahead -> ahead.size() == sizes.stepPacks()).map(ahead -> Bounds.last(ahead.getLast()))
-        .filter(last -> Keys.isWhole(last.key()) && last.compareTo(from) >= 0 && last.compareTo(to) < 0).min(Comparator.naturalOrder()).orElse(null);
+
+    SlotKey limit = upcoming.stream().filter(ahead -> ahead.size() == sizes.stepPacks())
+        .map(ahead -> Bounds.last(ahead.getLast()))
+        .filter(last -> Keys.isWhole(last.key()) && last.compareTo(from) >= 0 && last.compareTo(to) < 0)
+        .min(Comparator.naturalOrder()).orElse(null);
     Scan scan = new Scan(from, limit == null ? to : Bounds.successor(limit), Scan.Direction.FORWARD);
-    try (MergingIterator input = new MergingIterator(new ImageReader(blocks, inputs).bulkSources(scan), scan)) {
+    try (MergingIterator input = new MergingIterator(new ImageReader(blocks, inputs).bulkSources(scan),
+        scan)) {
       SlotKey end = copy(input, upcoming, limit, cancellation);
       endPack();
       return new LayerMerge.Step(packs, end != null || to.equals(SlotKey.MAX) ? end : to);
@@ -64,7 +70,8 @@ final class MergeStep implements AutoCloseable {
   }
 
   /** Returns the key at which the next step starts; null if that is the end of the scan. */
-  private @Nullable SlotKey copy(MergingIterator input, List<Deque<IndexPageRef>> upcoming, @Nullable SlotKey limit,
+  private @Nullable SlotKey copy(MergingIterator input, List<Deque<IndexPageRef>> upcoming,
+      @Nullable SlotKey limit,
       Cancellation cancellation) throws StorageException {
     // The start of the previous key, once the step may end there.
     SlotKey previous = null;
@@ -111,7 +118,8 @@ final class MergeStep implements AutoCloseable {
     return Bounds.successor(last);
   }
 
-  private @Nullable IndexPageRef takePack(MergingIterator input, Deque<IndexPageRef> upcoming) throws StorageException {
+  private @Nullable IndexPageRef takePack(MergingIterator input, Deque<IndexPageRef> upcoming)
+      throws StorageException {
     for (IndexPageRef pack = upcoming.peek(); pack != null; pack = upcoming.peek()) {
       int order = Bounds.first(pack).compareTo(input.key());
       if (order > 0) {
@@ -120,7 +128,8 @@ final class MergeStep implements AutoCloseable {
       upcoming.remove();
       SlotKey last = Bounds.last(pack);
       // A small pack is joined with its neighbors.
-      if (order == 0 && Keys.isWhole(input.key().key()) && Keys.isWhole(last.key()) && 4 * pack.getRawBytes() >= sizes.packBytes()
+      if (order == 0 && Keys.isWhole(input.key().key()) && Keys.isWhole(last.key())
+          && 4 * pack.getRawBytes() >= sizes.packBytes()
           && (keepsTombstones || !pack.getHasTombstones()) && input.takeThrough(last)) {
         return pack;
       }

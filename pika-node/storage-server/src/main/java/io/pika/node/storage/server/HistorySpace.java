@@ -95,7 +95,9 @@ final class HistorySpace {
   }
 
   /** From the first cut until there has been none for a while, and the disk has clearly more than the reserve. */
-  synchronized boolean isShort() { return shortage; }
+  synchronized boolean isShort() {
+    return shortage;
+  }
 
   /** Whether the cap has applied to the table at or after this time. */
   synchronized boolean hasCutSince(int table, long timeMs) {

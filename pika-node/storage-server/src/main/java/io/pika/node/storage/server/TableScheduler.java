@@ -73,7 +73,8 @@ final class TableScheduler implements AutoCloseable {
   private final ExecutorService foldThreads = Pools.elastic("storage-fold", Integer.MAX_VALUE);
   private final ExecutorService mergeThreads = Pools.elastic("storage-merge", Integer.MAX_VALUE);
   private final ExecutorService collectionThreads = Pools.elastic("storage-collect", Integer.MAX_VALUE);
-  private final FairExecutor collections = new FairExecutor(collectionThreads, COLLECTION_THREADS, MAX_QUEUED_JOBS);
+  private final FairExecutor collections = new FairExecutor(collectionThreads, COLLECTION_THREADS,
+      MAX_QUEUED_JOBS);
   private final FairExecutor uploads = new FairExecutor(uploadThreads, UPLOAD_THREADS, MAX_QUEUED_JOBS);
   private final FairExecutor smallUploads = new FairExecutor(uploadThreads, SMALL_UPLOAD_THREADS,
       MAX_QUEUED_JOBS);
@@ -120,7 +121,8 @@ final class TableScheduler implements AutoCloseable {
     int recoveries = options.topology().config().walGroups().stream()
         .mapToInt(group -> group.recovery().number()).sum();
     int level = options.topology().config().featureLevel();
-    (recoveries == walRecoveries && level == featureLevel ? change.tables() : options.topology().tables()).forEach(this::tableChanged);
+    (recoveries == walRecoveries && level == featureLevel ? change.tables() : options.topology().tables())
+        .forEach(this::tableChanged);
     featureLevel = level;
     walRecoveries = recoveries;
   }
@@ -184,7 +186,8 @@ final class TableScheduler implements AutoCloseable {
   private TableWorker newWorker(Table table) {
     int group = serverless(table).walGroup();
     return new TableWorker(table.id(), new StoredTable(context, table, options.wal().apply(group)),
-        new TableUploader.Executors(thenPoll(folds, table), thenPoll(merges, table), thenPoll(collections, table)),
+        new TableUploader.Executors(thenPoll(folds, table), thenPoll(merges, table),
+            thenPoll(collections, table)),
         pace, meter, rules, recovery(table));
   }
 

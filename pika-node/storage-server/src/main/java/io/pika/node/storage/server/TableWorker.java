@@ -384,7 +384,9 @@ final class TableWorker {
 
   private boolean maintain(FoldPolicy policy, long windowStartMs) throws StorageException {
     uploader.maintain(
-        (policy == FoldPolicy.ACTIVE || policy == FoldPolicy.RESTING) && stored.isStoreNearlyFull() ? FoldPolicy.LOW_DISK : policy,
+        (policy == FoldPolicy.ACTIVE || policy == FoldPolicy.RESTING) && stored.isStoreNearlyFull()
+            ? FoldPolicy.LOW_DISK
+            : policy,
         windowStartMs);
     maintenanceOwed = false;
     // The log of a cache is mostly keys that it has evicted since, so only a fold can show that it is too large.

@@ -126,7 +126,8 @@ final class TieringReport {
     TableTiering.Builder sizes = before.toBuilder();
     context.manifests().get(serverless.storage()).ifPresent(head -> {
       sizes.setStoredBytes(ManifestContents.storedBytes(head))
-          .setGarbageBytes(ManifestContents.garbageBytes(head)).setDataBytes(Images.dataBytes(head.getImage()))
+          .setGarbageBytes(ManifestContents.garbageBytes(head))
+          .setDataBytes(Images.dataBytes(head.getImage()))
           .setHistoryBytes(ManifestContents.historyBytes(head)).clearHistoryLimitedMs();
       if (head.getHistoryLimited()) {
         sizes.setHistoryLimitedMs(head.getHistoryFromMs());

@@ -60,7 +60,8 @@ public enum FoldPolicy {
   private final int maxSpaceAmplification;
   private final double maxLargeSpaceAmplification;
 
-  FoldPolicy(int minTailBytes, int maxTailBytes, int maxDeltas, int maxSpaceAmplification, double maxLargeSpaceAmplification) {
+  FoldPolicy(int minTailBytes, int maxTailBytes, int maxDeltas, int maxSpaceAmplification,
+      double maxLargeSpaceAmplification) {
     this.minTailBytes = minTailBytes;
     this.maxTailBytes = maxTailBytes;
     this.maxDeltas = maxDeltas;
@@ -129,14 +130,18 @@ public enum FoldPolicy {
     }
     int newer = Stream.concat(running.stream(), waiting.stream())
         .mapToInt(merge -> layers.indexOf(merge.inputs().getFirst())).min().orElseThrow();
-    int limit = layers.size() >= MAX_LAYERS ? 1 : Math.max(MIN_LAYER_LIMIT, layerLimit(image) >> (running.size() + waiting.size()));
+    int limit = layers.size() >= MAX_LAYERS
+        ? 1
+        : Math.max(MIN_LAYER_LIMIT, layerLimit(image) >> (running.size() + waiting.size()));
     return newer > limit ? Optional.of(cheapestMerge(image, newer, room)) : waiting.stream().findFirst();
   }
 
   /** Whether merging all layers would free enough. */
   boolean hasTooMuchGarbage(Image image) {
     List<Layer> layers = Images.layers(image);
-    double maxRatio = image.getRawBytes() < LARGE_IMAGE_BYTES ? maxSpaceAmplification : maxLargeSpaceAmplification;
+    double maxRatio = image.getRawBytes() < LARGE_IMAGE_BYTES
+        ? maxSpaceAmplification
+        : maxLargeSpaceAmplification;
     return (layers.size() > 1 || layers.stream().anyMatch(Layer::getHasTombstones))
         && image.getRawBytes() > maxRatio * (double) Images.liveBytes(image);
   }
@@ -151,8 +156,9 @@ public enum FoldPolicy {
   }
 
   private boolean mayMergeAll(Image image, Room room) {
-    return hasTooMuchGarbage(image) && (double) Images.layers(image).stream().mapToLong(room::neededFor).sum() * Images.liveBytes(image)
-        / image.getRawBytes() <= (double) room.bytes();
+    return hasTooMuchGarbage(image)
+        && (double) Images.layers(image).stream().mapToLong(room::neededFor).sum() * Images.liveBytes(image)
+            / image.getRawBytes() <= (double) room.bytes();
   }
 
   private Optional<LayerMerge> firstMerge(Image image, Room room) {
@@ -161,7 +167,7 @@ public enum FoldPolicy {
       return Optional.of(new LayerMerge(image, 0, layers.size()));
     }
 
-  if (layers.size() > layerLimit(image)) {
+    if (layers.size() > layerLimit(image)) {
       return Optional.of(cheapestMerge(image, layers.size(), room));
     }
     return IntStream.range(0, layers.size()).filter(at -> isSparse(layers.get(at)))
@@ -174,7 +180,8 @@ public enum FoldPolicy {
     List<Layer> layers = Images.layers(image);
     return IntStream.range(0, layers.size())
         .filter(at -> !PackTree.isPartitioned(layers.get(at)) && layers.get(at).getMerge() == 0
-            && layers.get(at).getRawBytes() > 2 * sizes.stepBytes() && layers.get(at).getStoredBytes() <= roomBytes / 2)
+            && layers.get(at).getRawBytes() > 2 * sizes.stepBytes()
+            && layers.get(at).getStoredBytes() <= roomBytes / 2)
         .mapToObj(at -> new LayerMerge(image, at, at + 1)).findFirst();
   }
 

@@ -51,7 +51,8 @@ final class ImageJobs {
   private @Nullable StorageException foldError;
   private @Nullable StorageException mergeError;
 
-  ImageJobs(StoredTable table, ManifestPublisher publisher, TableUploader.Executors executors, LayerWork work) {
+  ImageJobs(StoredTable table, ManifestPublisher publisher, TableUploader.Executors executors,
+      LayerWork work) {
     this.work = work;
     this.table = table;
     this.publisher = publisher;
@@ -102,7 +103,7 @@ final class ImageJobs {
     if (merge != null) {
       start(current, merge, names -> work.merge(table.blocks, merge, names, paced(WorkKind.MERGE)));
 
-  } else if (running.isEmpty()) {
+    } else if (running.isEmpty()) {
       mergeError = null;
     }
     urgent = !jobs.isEmpty()
@@ -111,9 +112,12 @@ final class ImageJobs {
 
   /** Asks the store for references only if they could make a difference. */
   private FoldPolicy.Room room(Image image, long bytes) throws StorageException {
-    boolean isTight = bytes < Images.storedBytes(image) && image.getLayersList().stream().anyMatch(PackTree::isPartitioned);
-    return new FoldPolicy.Room(bytes, isTight && (table.history.hasReferences() || image.getLayersList().stream()
-        .flatMap(layer -> layer.getOwnersList().stream()).anyMatch(owner -> !owner.equals(table.storage.prefix()))));
+    boolean isTight = bytes < Images.storedBytes(image)
+        && image.getLayersList().stream().anyMatch(PackTree::isPartitioned);
+    return new FoldPolicy.Room(bytes,
+        isTight && (table.history.hasReferences() || image.getLayersList().stream()
+            .flatMap(layer -> layer.getOwnersList().stream())
+            .anyMatch(owner -> !owner.equals(table.storage.prefix()))));
   }
 
   private void start(Manifest source, @Nullable LayerMerge merge, Staging<ImageEdit> staging) {
@@ -193,7 +197,9 @@ final class ImageJobs {
 
   private static Image withListFrom(Image image, Manifest replaced) {
     return image.hasRetired()
-        ? image.toBuilder().setRetired(image.getRetired().toBuilder().setListFrom(ManifestContents.settledBelow(replaced))).build()
+        ? image.toBuilder()
+            .setRetired(image.getRetired().toBuilder().setListFrom(ManifestContents.settledBelow(replaced)))
+            .build()
         : image;
   }
 

@@ -23,12 +23,14 @@ public class LayerWork {
     return sizes;
   }
 
-  public ImageEdit fold(BlockStore blocks, Manifest source, SortedChanges changes, Supplier<String> names, Cancellation cancellation)
+  public ImageEdit fold(BlockStore blocks, Manifest source, SortedChanges changes, Supplier<String> names,
+      Cancellation cancellation)
       throws StorageException {
     return Images.fold(blocks, source, changes, names, cancellation);
   }
 
-  public ImageEdit merge(BlockStore blocks, LayerMerge merge, Supplier<String> names, Cancellation cancellation)
+  public ImageEdit merge(BlockStore blocks, LayerMerge merge, Supplier<String> names,
+      Cancellation cancellation)
       throws StorageException {
     return merge.run(blocks, names, sizes, cancellation);
   }

@@ -176,7 +176,9 @@ final class Retention {
   /** Any thread. */
   private boolean collect(Manifest head, boolean everything) throws StorageException {
     GarbageCollector collector = new GarbageCollector(table.blocks, table::checkNotRetired);
-    return everything ? collector.sweep(table.storage.prefix(), head) : collector.collect(table.storage.prefix(), head);
+    return everything
+        ? collector.sweep(table.storage.prefix(), head)
+        : collector.collect(table.storage.prefix(), head);
   }
 
   /** Empty if there is nothing to publish. Otherwise the work stays due. */
@@ -212,9 +214,11 @@ final class Retention {
     if (fromMs > head.getHistoryFromMs()) {
       draft.setHistoryFromMs(fromMs).setHistoryLimited(fromMs > windowStartMs);
     }
-    int published = (int) expired.stream().filter(archived -> archived.number() < head.getHistoryFrom()).count();
+    int published = (int) expired.stream().filter(archived -> archived.number() < head.getHistoryFrom())
+        .count();
     Manifest first = published == count ? kept : firstKept(head, archive, published);
-    return Optional.of(new Expiry(expired, draft, unpublished || first.getRetiredBytes() > head.getExpiredBytes()));
+    return Optional
+        .of(new Expiry(expired, draft, unpublished || first.getRetiredBytes() > head.getExpiredBytes()));
   }
 
   /** The oldest manifest that stays if the first {@code count} of this page of the archive expire. */

@@ -139,7 +139,8 @@ public final class TableUploader {
   public boolean needsMaintenance(FoldPolicy policy, long windowStartMs) {
     return jobs.needsAttention() || retention.isDue(windowStartMs)
         || (policy == FoldPolicy.RESTING && mergesAtRest) || (convertsLater && table.blocks.writesSections())
-        || (policy == FoldPolicy.SUSPENDED && jobs.isEmpty() && !retention.isCollecting() && publisher.isOpen());
+        || (policy == FoldPolicy.SUSPENDED && jobs.isEmpty() && !retention.isCollecting()
+            && publisher.isOpen());
   }
 
   /** As of the last {@link #maintain}: the live data of the image and all deltas, before compression. */
@@ -168,7 +169,9 @@ public final class TableUploader {
   }
 
   /** Whether a fold, a merge or a collection is running on another thread. */
-  public boolean isFolding() { return jobs.isRunning() || retention.isCollecting(); }
+  public boolean isFolding() {
+    return jobs.isRunning() || retention.isCollecting();
+  }
 
   /** Why the last fold or merge failed, until one succeeds. If it found damage, uploads and trims pause. */
   public Optional<StorageException> foldError() {
@@ -184,7 +187,8 @@ public final class TableUploader {
       // Fences the previous server, even if the table is never written again.
       publisher.publish(head.toBuilder().setStagingFrom(jobs.stagingFrom()));
     }
-    convertsLater = !table.blocks.writesSections() && FoldPolicy.conversion(head.getImage(), sizes, Long.MAX_VALUE).isPresent();
+    convertsLater = !table.blocks.writesSections()
+        && FoldPolicy.conversion(head.getImage(), sizes, Long.MAX_VALUE).isPresent();
     // A branch takes no space until it is written.
     if (head.getNumber() > 1 || head.getOriginPrefix().isEmpty() || isTailFull(head)) {
       jobs.startDue(policy);

@@ -23,7 +23,8 @@ public final class Bounds {
   }
 
   public static boolean covers(Layer layer, SlotKey key) {
-    return (!layer.hasFrom() || from(layer).compareTo(key) <= 0) && (!layer.hasTo() || key.compareTo(to(layer)) < 0);
+    return (!layer.hasFrom() || from(layer).compareTo(key) <= 0)
+        && (!layer.hasTo() || key.compareTo(to(layer)) < 0);
   }
 
   /** This and {@link #last} may be cut, as any key in the index. */
@@ -41,7 +42,8 @@ public final class Bounds {
   }
 
   public static KeyBound encode(SlotKey key) {
-    return KeyBound.newBuilder().setSlot(key.slot()).setKey(ByteString.copyFrom(Keys.copy(key.key()))).build();
+    return KeyBound.newBuilder().setSlot(key.slot()).setKey(ByteString.copyFrom(Keys.copy(key.key())))
+        .build();
   }
 
   private static SlotKey key(int slot, ByteString key) {

@@ -64,7 +64,8 @@ public final class PackTree {
     return page -> {
       try (Spool raw = blocks.newSpool()) {
         blocks.read(Block.INDEX, page, raw);
-        return Block.INDEX.parse(ByteString.copyFrom(raw.content()), page.getObject(), IndexPage.parser()).getPagesList();
+        return Block.INDEX.parse(ByteString.copyFrom(raw.content()), page.getObject(), IndexPage.parser())
+            .getPagesList();
       }
     };
   }
@@ -123,7 +124,9 @@ public final class PackTree {
         packs += packsOf(child);
         rawBytes += child.getRawBytes();
       }
-      page = passed == children.size() || isPack(children.get(passed)) ? null : children.get(passed).getBlock();
+      page = passed == children.size() || isPack(children.get(passed))
+          ? null
+          : children.get(passed).getBlock();
     }
     return new Prefix(packs, rawBytes);
   }
@@ -134,7 +137,8 @@ public final class PackTree {
     if (objects.isEmpty()) {
       return;
     }
-    NavigableSet<String> names = objects.stream().map(PackTree::nameOf).collect(Collectors.toCollection(TreeSet::new));
+    NavigableSet<String> names = objects.stream().map(PackTree::nameOf)
+        .collect(Collectors.toCollection(TreeSet::new));
     walk(Long.MAX_VALUE, (node, _) -> {
       objects.remove(node.getBlock().getObject());
       String name = names.ceiling(node.getLowestName());

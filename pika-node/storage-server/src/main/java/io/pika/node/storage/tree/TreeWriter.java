@@ -54,7 +54,8 @@ public final class TreeWriter {
     List<IndexPageRef> added = Stream.concat(packs.stream(), writtenPages.stream()).toList();
     Set<String> owners = new TreeSet<>(layer.getOwnersList());
     added.forEach(node -> owners.add(ObjectName.prefixOf(node.getBlock().getObject())));
-    return layer.toBuilder().setRoot(root.getBlock()).setPacks(root.getPacks()).setRawBytes(root.getRawBytes())
+    return layer.toBuilder().setRoot(root.getBlock()).setPacks(root.getPacks())
+        .setRawBytes(root.getRawBytes())
         .setStoredBytes(layer.getStoredBytes() + added.stream().mapToLong(IndexPageRef::getObjectBytes).sum()
             - replacedPages.values().stream().mapToLong(Long::longValue).sum())
         .setHasTombstones(layer.getHasTombstones() || packs.stream().anyMatch(IndexPageRef::getHasTombstones))
@@ -64,7 +65,8 @@ public final class TreeWriter {
   private List<IndexPageRef> append(BlockRef page, List<IndexPageRef> packs) throws StorageException {
     List<IndexPageRef> children = new ArrayList<>(PackTree.pagesIn(blocks).read(page));
     replacedPages.put(page.getObject(), (long) page.getLength());
-    children.addAll(PackTree.isPack(children.getLast()) ? packs : append(children.removeLast().getBlock(), packs));
+    children.addAll(
+        PackTree.isPack(children.getLast()) ? packs : append(children.removeLast().getBlock(), packs));
     return write(children);
   }
 
@@ -87,7 +89,8 @@ public final class TreeWriter {
     }
     try (Spool object = blocks.newSpool()) {
       BlockRef block = blocks.encode(Block.INDEX,
-          ByteBuffer.wrap(IndexPage.newBuilder().addAllPages(children).build().toByteArray()), names.get(), object);
+          ByteBuffer.wrap(IndexPage.newBuilder().addAllPages(children).build().toByteArray()), names.get(),
+          object);
       blocks.upload(block.getObject(), object.content());
       return IndexPageRef.newBuilder().setBlock(block).setObjectBytes(block.getLength())
           .setSlot(children.getFirst().getSlot()).setFirstKey(children.getFirst().getFirstKey())

@@ -103,7 +103,8 @@ class IndexNodePropertyTest {
       assertThat(entry.block()).isEqualTo(known(block.toBuilder().setObject(object)));
       assertThat(node.last(i)).isEqualTo(entry.last());
       if (node.isLeaf()) {
-        assertThat(entry.toChunkRef()).isEqualTo(known(page.getChunks(i).toBuilder().setBlock(entry.block())));
+        assertThat(entry.toChunkRef())
+            .isEqualTo(known(page.getChunks(i).toBuilder().setBlock(entry.block())));
       } else {
         IndexPageRef child = page.getPages(i);
         assertThat(entry.first()).isEqualTo(SlotKey.of(child.getSlot(), child.getFirstKey().toByteArray()));
