@@ -40,7 +40,7 @@ final class IndexCursor {
       if (node.isLeaf() || steps == all.end()) {
         return descend();
       }
-      node = layer.page(node.get(steps, scan).block());
+      node = layer.child(node, scan.index(steps, node.size()));
     }
   }
 
@@ -85,7 +85,7 @@ final class IndexCursor {
       } else if (frame.node().isLeaf()) {
         return frame.node().get(frame.steps(), scan);
       } else {
-        path.add(enter(layer.page(frame.node().get(frame.steps(), scan).block())));
+        path.add(enter(layer.child(frame.node(), scan.index(frame.steps(), frame.node().size()))));
       }
     }
     return null;

@@ -64,11 +64,11 @@ final class LiveBytes implements AutoCloseable {
 
   private boolean isLive(IndexNode node, long offset) throws StorageException {
     long rest = offset;
-    int at = 0;
-    for (; at < node.entries().size() - 1 && rest >= node.entries().get(at).rawBytes(); at++) {
-      rest -= node.entries().get(at).rawBytes();
+    IndexEntry entry = node.entries().getFirst();
+    for (int next = 1; next < node.size() && rest >= entry.rawBytes(); next++) {
+      rest -= entry.rawBytes();
+      entry = node.entries().get(next);
     }
-    IndexEntry entry = node.entries().get(at);
     return node.isLeaf()
         ? isLive(entry, (int) Math.min(rest, entry.rawBytes()))
         : isLive(layer.page(entry.block()), rest);
