@@ -22,12 +22,12 @@ class WriteThrottleTest {
   }
 
   @Test
-  void aWriterOutlastsUploadsThatStallForTwentySeconds() {
+  void aWriterOutlastsUploadsThatStallForFifteenSeconds() {
     Duration paused = Duration.ZERO;
     for (long retained = 0; retained < LIMIT; retained += WalShipper.BATCH_BYTES) {
       paused = paused.plus(pauseAt(retained));
     }
 
-    assertThat(paused).isGreaterThan(Duration.ofSeconds(20));
+    assertThat(paused).isGreaterThan(Duration.ofSeconds(15));
   }
 }

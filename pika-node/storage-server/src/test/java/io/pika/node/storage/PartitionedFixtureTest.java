@@ -6,24 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.core.rpc.StorageProto.Image;
 import io.pika.core.rpc.StorageProto.Layer;
 import io.pika.node.log.LogRecord;
-import io.pika.node.storage.history.ManifestContents;
-import io.pika.node.storage.table.FoldPolicy;
 import io.pika.node.storage.table.LayerWork;
 import io.pika.node.storage.table.TableSeeder;
 import io.pika.node.storage.tree.Partitioning;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The fixture has a table with an open merge of partitioned layers, and a branch that shares their trees. {@link #writeRecords} wrote it. It
+ * The fixture has a table with an open merge of partitioned layers, and a branch that shares their trees. Each round of
+ * {@link #writeRecords} was folded and merged. It
  * must never be regenerated.
  */
 class PartitionedFixtureTest {
@@ -34,18 +29,14 @@ class PartitionedFixtureTest {
   private final FakeObjectStore store = new FakeObjectStore();
   private final ModelTable model = new ModelTable(1, new FakeWal());
 
-  private interface Fold {
-    void run(int round) throws StorageException;
-  }
-
-  private void writeRecords(Fold fold) throws StorageException {
+  private void writeRecords() {
     for (int round = 1; round <= 7; round++) {
       model.clockMs = round;
       model.write(0, new LogRecord.DeleteRange(key(5 * round), key(5 * round + 20)));
       for (int number = round % 2; number < KEYS; number += 2) {
         model.write(0, new LogRecord.Put(key(number), ModelTable.noise(100L * round + number, 100)));
       }
-      fold.run(round);
+      
     }
   }
 
@@ -54,32 +45,12 @@ class PartitionedFixtureTest {
   }
 
   private ManualServer server(ModelTable table, long generation) {
-    return new ManualServer(directory, store, table, generation, new FixedKeys()).with(SMALL_STEPS);
-  }
-
-  @Test
-  void generate() throws Exception {
-    ManualServer server = server(model, 1);
-    writeRecords(round -> {
-      server.uploader.upload();
-      server.uploader.maintain(FoldPolicy.LOW_DISK, 0);
-      server.runFold();
-      for (int i = 0; i < (round < 7 ? 100 : 2); i++) {
-        server.uploader.maintain(FoldPolicy.LOW_DISK, 0);
-        if (round == 7 && server.table.fetchManifest().getImage().getLayersList().stream().anyMatch(l -> l.getDroppedPacks() > 0)) break;
-        server.runMerge();
-      }
-    });
-    server(model.branch(2, 7), 1).branchFrom(server, 7);
-    Set<String> keep = new HashSet<>(ManifestContents.objects(server.blocks, server.table.fetchManifest()));
-    Files.writeString(Path.of("src/test/resources/io/pika/node/storage/partitioned-v4.txt"), store.objects.entrySet().stream()
-        .filter(o -> keep.contains(o.getKey()) || !(o.getKey().contains("/data/") || o.getKey().contains("/history/")))
-        .map(o -> o.getKey() + " " + Base64.getEncoder().encodeToString(o.getValue()) + "\n").collect(Collectors.joining()));
+    return new ManualServer(directory, store, table, generation).with(SMALL_STEPS);
   }
 
   @Test
   void theMergeGoesOnAndTheBranchKeepsItsTrees() throws Exception {
-    writeRecords(_ -> {});
+    writeRecords();
     ModelTable branch = model.branch(2, 7);
     model.wal().trim(1, model.extent().end());
     try (InputStream fixture = requireNonNull(getClass().getResourceAsStream("partitioned-v4.txt"))) {
