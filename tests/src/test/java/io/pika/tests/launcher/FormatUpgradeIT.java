@@ -129,8 +129,9 @@ class FormatUpgradeIT {
     verifyLargeTable(IntStream.range(0, LARGE_KEYS).filter(number -> number % 100 == 0));
     assertThat(layers(objects)).as("the layers before finalizing").contains(old);
     finalizeUpgrade();
-    
-    await("the merge has published a step", () -> layers(objects).stream().anyMatch(each -> each.getMerge() != 0));
+
+    await("the merge has published a step",
+        () -> layers(objects).stream().anyMatch(each -> each.getMerge() != 0));
     server.destroyForcibly();
     await("the server has ended", () -> !server.isAlive());
     assertThat(layers(objects)).as("the merge is open")

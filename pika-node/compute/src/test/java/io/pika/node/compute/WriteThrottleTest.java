@@ -18,7 +18,8 @@ class WriteThrottleTest {
   void thePauseGrowsFromNothingAtHalfOfTheLimit() {
     assertThat(pauseAt(LIMIT / 2)).isZero();
     assertThat(pauseAt(LIMIT / 2 + (1 << 20))).isPositive().isLessThan(Duration.ofMillis(1));
-    assertThat(LongStream.rangeClosed(0, 300).mapToObj(megabytes -> pauseAt(megabytes << 20)).toList()).isSorted();
+    assertThat(LongStream.rangeClosed(0, 300).mapToObj(megabytes -> pauseAt(megabytes << 20)).toList())
+        .isSorted();
   }
 
   @Test

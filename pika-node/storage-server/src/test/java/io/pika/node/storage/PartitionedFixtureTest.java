@@ -36,7 +36,7 @@ class PartitionedFixtureTest {
       for (int number = round % 2; number < KEYS; number += 2) {
         model.write(0, new LogRecord.Put(key(number), ModelTable.noise(100L * round + number, 100)));
       }
-      
+
     }
   }
 

@@ -151,7 +151,7 @@ public final class StorageServer implements Role {
     return start(options, meter, admission, directory == null ? null : () -> FreeSpace.of(directory));
   }
 
-  /** @param storeSpace the free space of the store's disk; null if the store has none */
+  /** The supplier gives the free space of the store's disk, and is null if the store has none. */
   public static StorageServer start(Options options, StorageMeter meter, AdmissionController admission,
       @Nullable LongSupplier storeSpace) {
     StorageServer server = new StorageServer(options, meter, admission);

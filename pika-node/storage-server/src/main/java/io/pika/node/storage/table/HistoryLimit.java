@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
  * @param spaceBytes what the store's disk has room for at the moment, which overrides the allowance; never blocks
  */
 public record HistoryLimit(int ratio, long allowanceBytes, LongSupplier spaceBytes) {
+  @SuppressWarnings("UnnecessaryLambda") // One instance, so that equal limits are equal records.
   private static final LongSupplier UNLIMITED_SPACE = () -> Long.MAX_VALUE;
   public static final HistoryLimit NONE = new HistoryLimit(0, 0);
 
