@@ -189,10 +189,10 @@ class LargeTableSimulationTest {
           .as("the store has the head's objects and no others").isTrue();
     }
 
-    private long count(Action action) throws Exception {
+    private int count(Action action) throws Exception {
       long before = requests;
       action.run();
-      return requests - before;
+      return (int) (requests - before);
     }
 
     private void note(String name, double value) {
