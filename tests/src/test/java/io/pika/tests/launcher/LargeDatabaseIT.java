@@ -75,7 +75,7 @@ class LargeDatabaseIT {
   private static final int KEYS = keysOf(MEGABYTES);
   private static final int SMALL_MEGABYTES = 30;
   private static final int SMALL_KEYS = keysOf(SMALL_MEGABYTES);
-  private static final long LIVE_BYTES = KEYS / 3 * 2 * DATA.bytesPerKey();
+  private static final long LIVE_BYTES = KEYS / 3 * 2L * DATA.bytesPerKey();
   private static final int LOADED = 1;
   private static final int OVERWRITTEN = 2;
   /** By a key's number modulo 3. */
@@ -304,7 +304,7 @@ class LargeDatabaseIT {
   }
 
   private void checkSample() throws IOException {
-    requireKeys("at the end", KEYS / 3 * 2);
+    requireKeys("at the end", KEYS / 3 * 2L);
     int[] numbers = random.ints(0, KEYS).distinct().limit(Math.min(SAMPLE_KEYS, KEYS / 10)).toArray();
     try (RespConnection client = server.connect(large.tenant())) {
       List<String> wrong = DATA.wrongReplies(client, numbers, number -> FINAL_VERSIONS.get(number % 3));
