@@ -2,6 +2,7 @@ package io.pika.manager.jobs.backup;
 
 import io.pika.core.rpc.BackupProto.Backup;
 import io.pika.core.rpc.BackupProto.Backup.Trigger;
+import io.pika.core.rpc.BackupProto.BackupOrder;
 import io.pika.manager.control.Term;
 import io.pika.manager.jobs.task.NodeChannels;
 import io.pika.manager.jobs.task.Task;
@@ -83,14 +84,15 @@ public final class BackupJobs {
 
   private static void runVerify(TaskContext job) throws InterruptedException {
     BackupNodes.Listener progress = BackupNodes.progress(job, "bytes");
-    BackupNodes.forJob(job.term()).onAny(
-        BackupNodes.order(job.value(BACKUP)).setVerify(true).setVerifiedBytes(verifiedBytes(job)),
-        (node, answer) -> {
-          progress.answered(node, answer);
-          if (answer.getDone() - verifiedBytes(job) >= VERIFY_CHECKPOINT_BYTES) {
-            job.save(Map.of(VERIFIED_BYTES, Long.toString(answer.getDone())));
-          }
-        });
+    BackupOrder.Builder order = BackupNodes.order(job.value(BACKUP)).setVerify(true).setVerifiedBytes(verifiedBytes(job));
+    BackupNodes.forJob(job.term()).onAny(order, (node, answer) -> {
+      progress.answered(node, answer);
+      if (answer.getDone() - verifiedBytes(job) >= VERIFY_CHECKPOINT_BYTES) {
+        job.save(Map.of(VERIFIED_BYTES, Long.toString(answer.getDone())));
+        // For the next node, if this one fails.
+        order.setVerifiedBytes(answer.getDone());
+      }
+    });
   }
 
   private static long verifiedBytes(TaskContext job) {

@@ -3,8 +3,8 @@ package io.pika.node.backup;
 import io.pika.core.model.Table;
 import io.pika.core.rate.WorkKind;
 import io.pika.core.rpc.BackupProto.Backup;
-import io.pika.core.rpc.BackupProto.BackupAnswer.State;
 import io.pika.core.rpc.BackupProto.BackupAnswer;
+import io.pika.core.rpc.BackupProto.BackupAnswer.State;
 import io.pika.core.rpc.BackupProto.BackupOrder;
 import io.pika.core.rpc.BackupProto.Capture;
 import io.pika.core.rpc.BackupProto.Cut;
@@ -187,8 +187,12 @@ public final class BackupService implements AutoCloseable {
       // This does not wake the table.
       try (StoredTable.Snapshot snapshot = role(history).snapshot(table.id())) {
         Manifest manifest = snapshot.manifest().toBuilder().setTimeMs(clock.millis()).build();
-        return serverless.capture(new SeriesCapture.Request(id, table, manifest, capture.getIncremental()),
-            progress);
+        try {
+          return serverless.capture(new SeriesCapture.Request(id, table, manifest, capture.getIncremental()), progress);
+        } catch (StorageException e) {
+          snapshot.checkHeld();
+          throw e;
+        }
       }
     }
     BackupPrefix prefix = new BackupPrefix(id);

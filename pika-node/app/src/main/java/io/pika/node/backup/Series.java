@@ -203,8 +203,12 @@ final class Series {
     Set<String> unused = new TreeSet<>(keys);
     try {
       for (int i = current.size() - 1; i >= 0 && !unused.isEmpty(); i--) {
-        ContentsPages pages = new ContentsPages(blocks,
-            blocks.readMessage(Block.BACKUP, current.get(i), Contents.parser()));
+        Contents member = blocks.readMessage(Block.BACKUP, current.get(i), Contents.parser());
+        if (!blocks.listKeys(links(member.getBackup())).contains(links(member.getBackup()) + id)) {
+          // An earlier release has deleted that backup, or it was not copied to this store with the series.
+          continue;
+        }
+        ContentsPages pages = new ContentsPages(blocks, member);
         for (String key : List.copyOf(unused)) {
           Copy copy = pages.find(key.substring(copies.length()));
           if (copy != null && keyOf(copy).equals(key)) {

@@ -125,7 +125,9 @@ final class SeriesCapture {
       series.checkJoined(previous.getContents());
     }
     List<Layer> newLayers = new ArrayList<>(Images.layers(request.manifest().getImage()));
-    newLayers.removeAll(Images.layers(previous.getManifest().getImage()));
+    // An input of an open merge only loses keys.
+    newLayers.removeIf(layer -> Images.layers(previous.getManifest().getImage()).stream()
+        .anyMatch(old -> old.equals(layer) || (layer.hasRoot() && old.getRoot().equals(layer.getRoot()))));
     progress.restart("bytes");
     progress.expect(contents.getBytes() - contents.getSharedBytes()
         + newLayers.stream().mapToLong(Layer::getRawBytes).sum());

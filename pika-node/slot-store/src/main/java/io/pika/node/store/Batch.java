@@ -106,7 +106,7 @@ public final class Batch {
     attempt = repeated;
   }
 
-  boolean mayMiss() {
+  public boolean mayMiss() {
     return remote != null;
   }
 

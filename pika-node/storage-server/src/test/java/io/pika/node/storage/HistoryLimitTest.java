@@ -183,7 +183,7 @@ class HistoryLimitTest {
     long whole = historyBytes();
     model.epoch++;
     Topology topology = new Topology();
-    enterLevel(topology, FeatureLevel.SAFEGUARDS);
+    enterLevel(topology, FeatureLevel.LARGE_TABLES);
     AtomicLong diskBytes = new AtomicLong(store.bytes() + (2L << 30));
     try (StorageServer running = StorageServer.start(
         new StorageServer.Options(1, ManualServer.CLUSTER, directory.resolve("node"), topology,

@@ -21,6 +21,7 @@ import java.util.SequencedMap;
 final class KeySweep {
   private static final int PAGE_KEYS = 256;
   private static final double SETTLED_CHANGE = 0.05;
+  private static final double MIN_SHARE_OF_ASSUMED = 0.9;
 
   private final SlotExecutor executor;
   private final int table;
@@ -86,7 +87,17 @@ final class KeySweep {
     isAssumed = true;
   }
 
-  /** Whether {@link #meanBytes} rests on all keys. Part of a circle may have seen only one kind of them. */
+  boolean isAssumed() { return isAssumed; }
+
+  /** Gives up an assumed mean that the keys seen so far do not support. */
+  void checkAssumption() {
+    if (isAssumed && bytes < MIN_SHARE_OF_ASSUMED * meanBytes * keys) {
+      meanBytes = 0;
+      isAssumed = false;
+    }
+  }
+
+  /** Whether {@link #meanBytes} is assumed or rests on all keys. Part of a circle may have seen only one kind of them. */
   boolean knowsMean() {
     return meanBytes > 0;
   }

@@ -168,6 +168,14 @@ final class TableEvictor implements KeyAccesses {
     if (keys == 0) {
       return false;
     }
+    if (sweep.isAssumed() && estimatedBytes > target) {
+      // The metered size may include large values that were deleted since.
+      if (sweep.progress() < FIRST_LOOK_KEYS) {
+        sweepPage(now);
+        return true;
+      }
+      sweep.checkAssumption();
+    }
     if (sweep.knowsMean() && estimatedBytes > target && fruitlessKeys <= keys + now.slots().size()) {
       evictSome(now, (long) Math.ceil((estimatedBytes - target) / sweep.meanBytes()),
           (double) estimatedBytes / target);
@@ -225,7 +233,7 @@ final class TableEvictor implements KeyAccesses {
     fruitlessKeys = sampledKeys > sampledBefore && sweep.knowsMean()
         ? 0
         : fruitlessKeys + Math.max(1, page.size());
-    if (sweep.progress() == 0 && sweep.knowsMean()) {
+    if (sweep.progress() == 0 && sweep.knowsMean() && !sweep.isAssumed()) {
       upperBoundBytes = (long) (sweep.meanBytes() * keys(now));
       sweepCreditBytes = upperBoundBytes < rule.budgetBytes() / 2 ? 0 : sweepCreditBytes;
     }

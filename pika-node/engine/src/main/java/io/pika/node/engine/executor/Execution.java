@@ -218,7 +218,7 @@ final class Execution {
       Prefetch prefetch = batch.prefetch(tasks.size());
       KeyLookup.Keys keys = prefetch::add;
       for (SlotTask task : tasks) {
-        KeyLookup.tell(task, keys);
+        KeyLookup.tell(task, batch.mayMiss(), keys);
       }
       return prefetch.run();
     } catch (TableGoneException | StoreException e) {

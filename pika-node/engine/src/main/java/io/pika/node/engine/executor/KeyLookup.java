@@ -21,9 +21,9 @@ final class KeyLookup {
   /** What value there was does not matter to them, but for some of their options. */
   static final Set<Command> OVERWRITING = EnumSet.of(Command.SET, Command.SETEX, Command.PSETEX,
       Command.MSET, Command.DEL, Command.UNLINK);
-  /** They need only the head of an entry, or its length. */
+  /** They need only the head of an entry. */
   private static final Set<Command> INSPECTING = EnumSet.of(Command.EXISTS, Command.TOUCH, Command.TYPE,
-      Command.TTL, Command.PTTL, Command.EXPIRETIME, Command.PEXPIRETIME, Command.STRLEN);
+      Command.TTL, Command.PTTL, Command.EXPIRETIME, Command.PEXPIRETIME);
 
   private KeyLookup() {}
 
@@ -32,13 +32,14 @@ final class KeyLookup {
     void add(int table, int slot, byte[] key, boolean isRead, List<byte[]> elements);
   }
 
-  static void tell(SlotTask task, Keys keys) {
+  /** Only a remote store keeps the length of a value with its head. */
+  static void tell(SlotTask task, boolean isRemote, Keys keys) {
     Request request = task.request();
     Command command = request.command();
     if (!(task.job() instanceof KeyHandler) || command == null) {
       return;
     }
-    boolean isRead = !OVERWRITING.contains(command) && !INSPECTING.contains(command);
+    boolean isRead = command == Command.STRLEN ? !isRemote : !OVERWRITING.contains(command) && !INSPECTING.contains(command);
     if (command.onlyKey() > 0) {
       keys.add(task.table(), task.slot(), request.arg(command.onlyKey()), isRead,
           ElementLookup.names(command, request));

@@ -84,6 +84,18 @@ class TableEvictorTest {
   }
 
   @Test
+  void aMeteredSizeThatIncludesDeletedValuesEvictsNothing() throws Exception {
+    TableEvictor evictor = evictor(CompletableFuture.completedFuture(10 * BYTES), 10 * BUDGET_BYTES);
+    settle(evictor);
+    engine.missPercent = 0;
+    add(KEYS, KEYS + 5000);
+
+    settle(evictor);
+
+    assertThat(executor.store().keys(TABLE, 0, 0)).isEqualTo(KEYS + 5000);
+  }
+
+  @Test
   void withoutAManagerTheTableIsSwept() {
     TableEvictor evictor = evictor(CompletableFuture.failedFuture(new IllegalStateException("no manager")));
 
@@ -101,8 +113,12 @@ class TableEvictorTest {
   }
 
   private TableEvictor evictor(CompletableFuture<Long> metered) {
+    return evictor(metered, BUDGET_BYTES);
+  }
+
+  private TableEvictor evictor(CompletableFuture<Long> metered, long budgetBytes) {
     return new TableEvictor(new Evictor(executor, InstantSource.system(), _ -> metered), executor, TABLE,
-        new EvictionRule(EvictionPolicy.ALLKEYS_RANDOM, List.of(0), 1, BUDGET_BYTES, 1, 0));
+        new EvictionRule(EvictionPolicy.ALLKEYS_RANDOM, List.of(0), 1, budgetBytes, 1, 0));
   }
 
   private static void settle(TableEvictor evictor) {

@@ -3,6 +3,7 @@ package io.pika.node.notification.event;
 import io.pika.core.bytes.Bytes;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeyHead;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.WrappedKeySpace;
 import java.util.EnumSet;
@@ -51,6 +52,16 @@ final class ObservedKeySpace extends WrappedKeySpace {
     Entry entry = keys.find(key);
     noteCollection(key, entry);
     return entry;
+  }
+
+  @Override
+  public @Nullable KeyHead findHead(byte[] key) {
+    return keys.findHead(key);
+  }
+
+  @Override
+  public int peekStringLength(byte[] key) {
+    return keys.peekStringLength(key);
   }
 
   private void noteCollection(byte[] key, @Nullable Entry entry) {

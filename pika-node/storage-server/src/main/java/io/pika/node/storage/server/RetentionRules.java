@@ -27,6 +27,11 @@ final class RetentionRules {
     return configured.ratio() > 0 && isFinalized() && !keepsAll();
   }
 
+  /** Release 0.3.0 keeps its history on a disk that fills, so a server must not give that up while it can still be rolled back. */
+  boolean limitsHistoryToDisk() {
+    return limitsHistory() && topology.config().featureLevel() >= FeatureLevel.LARGE_TABLES;
+  }
+
   /** A tenant's tables share its quota equally. */
   HistoryLimit limitOf(Table table) {
     if (!limitsHistory()) {

@@ -44,7 +44,7 @@ final class StoreDiskMonitor implements AutoCloseable {
 
   private void check(long measuredBytes) {
     freeBytes = measuredBytes;
-    if (measuredBytes == UNKNOWN || !rules.limitsHistory()) {
+    if (measuredBytes == UNKNOWN || !rules.limitsHistoryToDisk()) {
       return;
     }
     boolean wasShort = space.isShort();
@@ -59,7 +59,7 @@ final class StoreDiskMonitor implements AutoCloseable {
   void addTo(TieringStatus.Builder status) {
     long bytes = freeBytes;
     if (bytes != UNKNOWN) {
-      status.setStoreFreeBytes(bytes).setShortOfSpace(rules.limitsHistory() && space.isShort());
+      status.setStoreFreeBytes(bytes).setShortOfSpace(rules.limitsHistoryToDisk() && space.isShort());
     }
   }
 

@@ -34,7 +34,9 @@ public enum FoldPolicy {
   private static final long BUSY_BYTES_PER_MS = 1000;
   private static final int TOLERATED_WASTE_BYTES = 1 << 20;
   private static final int MIN_LAYER_LIMIT = 8;
-  private static final int MAX_LAYER_LIMIT = 24;
+  private static final int MAX_LAYER_LIMIT = 16;
+  /** Each new key is looked up in every layer, so from here on merges gain the writer more than they take. */
+  private static final int URGENT_LAYERS = 20;
   private static final long LARGE_IMAGE_BYTES = 1 << 30;
   private static final int MAX_RUNNING_MERGES = 2;
   /** Above this, folds wait for the merges, which in turn stalls uploads and slows the writer. */
@@ -74,7 +76,7 @@ public enum FoldPolicy {
     return manifest.getWalEnd() - manifest.getImage().getWalEnd() >= (ACTIVE.maxTailBytes + MAX_TAIL_BYTES)
         / 2
         || manifest.getDeltasCount() >= 2 * ACTIVE.maxDeltas
-        || Images.layers(manifest.getImage()).size() > MAX_LAYER_LIMIT + MIN_LAYER_LIMIT;
+        || Images.layers(manifest.getImage()).size() > URGENT_LAYERS;
   }
 
   public boolean isDue(Manifest manifest) {

@@ -42,6 +42,11 @@ public final class StoredTable {
       return manifest;
     }
 
+    /** Throws a passing error if the table has left this server, whose successor may collect the objects. */
+    public void checkHeld() throws StorageException {
+      checkNotRetired();
+    }
+
     @Override
     public void close() {
       if (!closed.getAndSet(true)) {
