@@ -84,7 +84,8 @@ public final class BackupJobs {
 
   private static void runVerify(TaskContext job) throws InterruptedException {
     BackupNodes.Listener progress = BackupNodes.progress(job, "bytes");
-    BackupOrder.Builder order = BackupNodes.order(job.value(BACKUP)).setVerify(true).setVerifiedBytes(verifiedBytes(job));
+    BackupOrder.Builder order = BackupNodes.order(job.value(BACKUP)).setVerify(true)
+        .setVerifiedBytes(verifiedBytes(job));
     BackupNodes.forJob(job.term()).onAny(order, (node, answer) -> {
       progress.answered(node, answer);
       if (answer.getDone() - verifiedBytes(job) >= VERIFY_CHECKPOINT_BYTES) {

@@ -188,7 +188,8 @@ public final class BackupService implements AutoCloseable {
       try (StoredTable.Snapshot snapshot = role(history).snapshot(table.id())) {
         Manifest manifest = snapshot.manifest().toBuilder().setTimeMs(clock.millis()).build();
         try {
-          return serverless.capture(new SeriesCapture.Request(id, table, manifest, capture.getIncremental()), progress);
+          return serverless.capture(new SeriesCapture.Request(id, table, manifest, capture.getIncremental()),
+              progress);
         } catch (StorageException e) {
           snapshot.checkHeld();
           throw e;

@@ -39,7 +39,9 @@ final class KeyLookup {
     if (!(task.job() instanceof KeyHandler) || command == null) {
       return;
     }
-    boolean isRead = command == Command.STRLEN ? !isRemote : !OVERWRITING.contains(command) && !INSPECTING.contains(command);
+    boolean isRead = command == Command.STRLEN
+        ? !isRemote
+        : !OVERWRITING.contains(command) && !INSPECTING.contains(command);
     if (command.onlyKey() > 0) {
       keys.add(task.table(), task.slot(), request.arg(command.onlyKey()), isRead,
           ElementLookup.names(command, request));
