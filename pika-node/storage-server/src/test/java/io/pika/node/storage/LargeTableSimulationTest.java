@@ -2,55 +2,31 @@ package io.pika.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.core.rpc.StorageProto.Image;
-import io.pika.core.rpc.StorageProto.Manifest;
-import io.pika.core.rpc.StorageProto.Retired;
-import io.pika.node.objectstore.ObjectStore;
-import io.pika.node.storage.format.ObjectName;
-import io.pika.node.storage.history.ManifestContents;
-import io.pika.node.storage.read.TableReader;
-import io.pika.node.storage.read.TailBudget;
-import io.pika.node.storage.table.FoldPolicy;
-import io.pika.node.storage.table.TableSeeder;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryType;
-import java.nio.ByteBuffer;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashSet;
-import java.util.List;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the real uploader, merge policy, trees, manifests, branches and collector over a generated table. See
- * {@link GeneratedLayers}. The figures go to {@code target/large-table-simulation.txt}.
- * Other runs: {@code -Dpika.large.gigabytes=10000 -Dpika.large.folds=1000 -Dpika.large.seed=2}.
+ * The figures go to {@code target/large-table-simulation.txt}. Other runs: {@code -Dpika.large.gigabytes=10000 -Dpika.large.folds=1000
+ * -Dpika.large.seed=2}.
  */
 class LargeTableSimulationTest {
-  private static final int FOLDS = Integer.getInteger("pika.large.folds", 120);
-  private static final int STEPS_PER_FOLD = 2;
-  /** The clock advances by one for each fold. */
-  private static final int RETENTION = 20;
-  private static final int FOLDS_PER_COLLECTION = 10;
-  private static final int FOLDS_PER_BRANCH = 30;
-  private static final int OBJECT_BYTES = 80;
+  private static final String SMALL_GIGABYTES = "10";
+  private static final String LARGE_GIGABYTES = System.getProperty("pika.large.gigabytes", "1000");
 
   @TempDir Path directory;
 
   @Test
   void aTerabyteCostsAtMostTwiceWhatTenGigabytesCost() throws Exception {
-    new Run(1, 31).figures(); // Loads the classes, which would count as heap.
-    Map<String, Double> small = new Run(10, FOLDS).figures();
-    Map<String, Double> large = new Run(Integer.getInteger("pika.large.gigabytes", 1000), FOLDS).figures();
+    simulate();
+    Map<String, Double> small = figures(SMALL_GIGABYTES);
+    Map<String, Double> large = figures(LARGE_GIGABYTES);
 
     StringBuilder table = new StringBuilder();
     small.forEach((name, value) -> table
@@ -64,204 +40,28 @@ class LargeTableSimulationTest {
     assertThat(large.get("requests per deleted object")).isLessThan(1);
   }
 
-  private interface Action {
-    void run() throws Exception;
+  /** With these options, a collection leaves only what is reachable. */
+  private void simulate() throws Exception {
+    Path log = directory.resolve("log");
+    Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1500m",
+        "-XX:+UseSerialGC", "-XX:MarkSweepDeadRatio=0", "-XX:SoftRefLRUPolicyMSPerMB=0", "-XX:TieredStopAtLevel=1",
+        "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"), LargeTableSimulation.class.getName(),
+        directory.toString(), System.getProperty("pika.large.folds", "120"), System.getProperty("pika.large.seed", "1"),
+        SMALL_GIGABYTES, LARGE_GIGABYTES).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      assertThat(process.waitFor(Duration.ofMinutes(15))).as("the simulation has ended").isTrue();
+      assertThat(process.exitValue()).as("%s", Files.readString(log)).isZero();
+    } finally {
+      process.destroyForcibly();
+    }
   }
 
-  private final class Run implements ObjectStore {
-    private final Random random = new Random(Long.getLong("pika.large.seed", 1));
-    private final Map<String, Double> figures = new TreeMap<>();
-    private final ModelTable model = new ModelTable(1, new FakeWal());
-    private final Deque<ModelTable> branches = new ArrayDeque<>();
-    private final int folds;
-    private final FakeObjectStore files = new FakeObjectStore();
-    private final GeneratedLayers layers;
-    private ManualServer server;
-    private long requests;
-    private long deleted;
-    private long collectorRequests;
-    private long heapBefore;
-    /** While positive, the heap is measured at each request whose number is a multiple of it. */
-    private int heapEvery;
-
-    Run(long gigabytes, int folds) throws Exception {
-      this.folds = folds;
-      layers = new GeneratedLayers(files, gigabytes << 30);
-      server = start(model);
-      // As if some thousand manifests had written the objects.
-      AtomicLong objects = new AtomicLong();
-      Image image = layers.image(server.blocks,
-          () -> ObjectName.newPack(server.table.storage(), objects.incrementAndGet() / 16));
-      long number = objects.get() / 16 + 1;
-      server.blocks.putManifest(ObjectName.manifest("t1/", number),
-          Manifest.newBuilder().setClusterId(ManualServer.CLUSTER).setTable(1).setSlotCount(ModelTable.SLOTS)
-              .setNumber(number)
-              .setGeneration(1)
-              .setImage(image.toBuilder().setRetired(Retired.newBuilder().setListFrom(number))).build());
+  private Map<String, Double> figures(String gigabytes) throws IOException {
+    Map<String, Double> figures = new TreeMap<>();
+    for (String line : Files.readAllLines(directory.resolve(gigabytes + ".txt"))) {
+      int split = line.indexOf('=');
+      figures.put(line.substring(0, split), Double.valueOf(line.substring(split + 1)));
     }
-
-    private ManualServer start(ModelTable table) {
-      ManualServer started = new ManualServer(directory, this, table, 1).with(layers);
-      started.table.pin(Long.MAX_VALUE);
-      return started;
-    }
-
-    Map<String, Double> figures() throws Exception {
-      heapBefore = liveHeap();
-      for (model.clockMs = 1; model.clockMs <= folds; model.clockMs++) {
-        boolean watched = model.clockMs % (2 * FOLDS_PER_BRANCH) == 0;
-        heapEvery = watched ? 67 : 0;
-        fold();
-        if (model.clockMs % FOLDS_PER_COLLECTION == 0) {
-          collectorRequests += count(() -> collect(model.clockMs - RETENTION));
-        }
-        if (model.clockMs % FOLDS_PER_BRANCH == 0) {
-          branch();
-          restart();
-        }
-      }
-      heapEvery = 0;
-      figures.put("requests per deleted object", (double) collectorRequests / Math.max(1, deleted));
-      figures.put("largest merge, MB", layers.largestMergeBytes / 1048576.0);
-      figures.put("bytes merged per byte folded",
-          (double) layers.mergedBytes / (folds * GeneratedLayers.FOLD_BYTES));
-      assertNothingIsLostOrLeaked();
-      return figures;
-    }
-
-    private void fold() throws Exception {
-      model.put("key", 1);
-      note("requests per upload", count(server.uploader::upload));
-      for (int step = 0; step < STEPS_PER_FOLD; step++) {
-        server.uploader.maintain(FoldPolicy.OVER_QUOTA, 0);
-        server.runFold();
-        server.runMerge();
-      }
-      server.uploader.maintain(FoldPolicy.OVER_QUOTA, 0);
-      note("manifest, KB", server.table.cachedManifest().orElseThrow().getSerializedSize() / 1024.0);
-    }
-
-    private void collect(long windowStartMs) throws StorageException {
-      do {
-        server.runCollection();
-      } while (server.uploader.collect(windowStartMs) || server.isCollecting());
-    }
-
-    /** Each branch outlives the retention, so the collector has to keep what it shares. */
-    private void branch() throws Exception {
-      long cutMs = model.clockMs - random.nextInt(RETENTION / 2);
-      ModelTable branch = model.branch((int) model.clockMs, cutMs);
-      note("requests per branch", count(() -> start(branch).branchFrom(server, cutMs)));
-      branches.add(branch);
-    }
-
-    /** It loses the running steps, whose packs are then garbage that no manifest lists. */
-    private void restart() throws Exception {
-      server.runMerge();
-      server = start(model);
-      note("requests per wake", count(() -> {
-        try (TableReader reader = server.newReader(new TailBudget(ManualServer.CACHE_BYTES))) {
-          assertThat(reader.checkpoints(model.extent().end())).isEqualTo(model.checkpoints());
-        }
-        server.uploader.upload();
-      }));
-    }
-
-    private void assertNothingIsLostOrLeaked() throws Exception {
-      for (ModelTable branch : branches) {
-        new TableSeeder(start(branch).table).verify();
-      }
-      for (ModelTable branch : branches) {
-        start(branch).drop();
-      }
-      // Numbers the objects of the lost steps as settled.
-      for (int i = 0; i < 2; i++) {
-        model.put("key", 1);
-        server.uploader.upload();
-      }
-      server.uploader.maintain(FoldPolicy.OVER_QUOTA, 0);
-      server.runFold();
-      server.uploader.maintain(FoldPolicy.OVER_QUOTA, 0);
-      server = start(model);
-      collect(Long.MAX_VALUE);
-      Set<String> expected = ManifestContents.objects(server.blocks, server.table.fetchManifest());
-      assertThat(new HashSet<>(files.list("t1/data/")).equals(expected))
-          .as("the store has the head's objects and no others").isTrue();
-    }
-
-    private int count(Action action) throws Exception {
-      long before = requests;
-      action.run();
-      return (int) (requests - before);
-    }
-
-    private void note(String name, double value) {
-      figures.merge(name, value, Math::max);
-    }
-
-    private void request() {
-      requests++;
-      if (heapEvery > 0 && requests % heapEvery == 0) {
-        note("heap, MB", (liveHeap() - heapBefore) / 1048576.0);
-      }
-    }
-
-    /** Without the objects, which the store holds in the same heap. */
-    private long liveHeap() {
-      System.gc();
-      return ManagementFactory.getMemoryPoolMXBeans().stream()
-          .filter(pool -> pool.getType() == MemoryType.HEAP)
-          .mapToLong(pool -> pool.getCollectionUsage().getUsed()).sum()
-          - files.objects.entrySet().stream()
-              .mapToLong(object -> OBJECT_BYTES + object.getKey().length() + object.getValue().length).sum();
-    }
-
-    @Override
-    public String location() {
-      return files.location();
-    }
-
-    @Override
-    public boolean putIfAbsent(String key, ByteBuffer content) throws ObjectStoreException {
-      request();
-      return files.putIfAbsent(key, content);
-    }
-
-    @Override
-    public byte[] get(String key, long offset, int length) throws ObjectStoreException {
-      request();
-      return files.get(key, offset, length);
-    }
-
-    @Override
-    public List<String> list(String prefix) throws ObjectStoreException {
-      throw new AssertionError("an unbounded listing of " + prefix);
-    }
-
-    @Override
-    public List<String> list(String prefix, String after, int limit) throws ObjectStoreException {
-      request();
-      return files.objects.tailMap(after.isEmpty() ? prefix : after, false).keySet().stream()
-          .takeWhile(key -> key.startsWith(prefix))
-          .limit(limit).toList();
-    }
-
-    @Override
-    public void delete(String key) throws ObjectStoreException {
-      request();
-      files.delete(key);
-    }
-
-    @Override
-    public void deleteAll(List<String> keys) throws ObjectStoreException {
-      request();
-      deleted += keys.size();
-      files.deleteAll(keys);
-    }
-
-    @Override
-    public void close() {
-      files.close();
-    }
+    return figures;
   }
 }

@@ -36,7 +36,7 @@ class KeyLookupTest {
     Request request = Request.of(command.split(" "));
     SlotTask task = new SlotTask(0, 0, 1, request, HANDLER, UNHEARD);
     List<String> told = new ArrayList<>();
-    KeyLookup.tell(task, (table, slot, key, isRead, elements) -> {
+    KeyLookup.tell(task, true, (table, slot, key, isRead, elements) -> {
       String name = new String(key, StandardCharsets.UTF_8);
       told.add(isRead ? name : "(" + name + ")");
     });
