@@ -84,8 +84,10 @@ final class LargeTableSimulation implements ObjectStore {
     // Loads the classes, which would count as heap.
     new LargeTableSimulation(directory, 1, FOLDS_PER_BRANCH + 1, seed).figures();
     for (String gigabytes : List.of(args).subList(3, args.length)) {
-      Map<String, Double> figures = new LargeTableSimulation(directory, Long.parseLong(gigabytes), Integer.parseInt(args[1]), seed).figures();
-      Files.write(directory.resolve(gigabytes + ".txt"), figures.entrySet().stream().map(Object::toString).toList());
+      Map<String, Double> figures = new LargeTableSimulation(directory, Long.parseLong(gigabytes),
+          Integer.parseInt(args[1]), seed).figures();
+      Files.write(directory.resolve(gigabytes + ".txt"),
+          figures.entrySet().stream().map(Object::toString).toList());
     }
   }
 

@@ -43,10 +43,14 @@ class LargeTableSimulationTest {
   /** With these options, a collection leaves only what is reachable. */
   private void simulate() throws Exception {
     Path log = directory.resolve("log");
-    Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1500m",
-        "-XX:+UseSerialGC", "-XX:MarkSweepDeadRatio=0", "-XX:SoftRefLRUPolicyMSPerMB=0", "-XX:TieredStopAtLevel=1",
-        "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"), LargeTableSimulation.class.getName(),
-        directory.toString(), System.getProperty("pika.large.folds", "120"), System.getProperty("pika.large.seed", "1"),
+    Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-Xmx1500m",
+        "-XX:+UseSerialGC", "-XX:MarkSweepDeadRatio=0", "-XX:SoftRefLRUPolicyMSPerMB=0",
+        "-XX:TieredStopAtLevel=1",
+        "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
+        LargeTableSimulation.class.getName(),
+        directory.toString(), System.getProperty("pika.large.folds", "120"),
+        System.getProperty("pika.large.seed", "1"),
         SMALL_GIGABYTES, LARGE_GIGABYTES).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
       assertThat(process.waitFor(Duration.ofMinutes(15))).as("the simulation has ended").isTrue();
