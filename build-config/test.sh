@@ -128,7 +128,7 @@ Usage: ./pika soak [SEEDS | scenarios | serverless | neighbours | operations | l
                            takes -Dpika.cells=REGEX and -Dpika.cell-ms=N
   ./pika soak operations   30 minutes of stalled, full and unmounted disks and pauses; needs root; takes -Dpika.minutes=N
   ./pika soak large        one database of 30 GB on a standalone server, through kills; needs Linux and 70 GB of disk;
-                           takes -Dpika.megabytes=N; follow it in tests/target/large-database.txt
+                           about 70 minutes; takes -Dpika.megabytes=N; follow it in tests/target/large-database.txt
   ./pika soak kubernetes   builds the image, and runs the chart on real pods in private namespaces; needs root, cgroup v1 and mmdebstrap;
                            -Dpika.jars=target/dist builds the image from those jars instead of the sources
   ./pika soak upgrade      rolling upgrades from the earlier releases under load, and a comparison of the public classes;
