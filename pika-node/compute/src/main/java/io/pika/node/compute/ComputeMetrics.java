@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.pika.node.store.api.RemoteStats;
+import io.pika.node.store.api.stats.RemoteStats;
 import io.pika.node.store.transfer.AttachedTable;
 import java.util.HashSet;
 import java.util.Set;

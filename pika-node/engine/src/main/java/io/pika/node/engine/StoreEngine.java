@@ -8,7 +8,7 @@ import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.engine.task.RunResult;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.TaskOwner;
-import io.pika.node.store.api.StoreStats;
+import io.pika.node.store.api.stats.StoreStats;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.util.List;

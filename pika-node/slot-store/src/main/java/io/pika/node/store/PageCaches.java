@@ -1,6 +1,6 @@
 package io.pika.node.store;
 
-import io.pika.node.store.api.RemoteStats;
+import io.pika.node.store.api.stats.RemoteStats;
 
 /** The page caches of a compute node's attached tables. Thread-safe. */
 public interface PageCaches {

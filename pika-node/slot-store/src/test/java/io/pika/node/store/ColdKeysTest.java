@@ -7,7 +7,7 @@ import io.pika.node.log.LogException;
 import io.pika.node.store.api.CollectionHead;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
-import io.pika.node.store.api.RowCacheStats;
+import io.pika.node.store.api.stats.RowCacheStats;
 import io.pika.node.store.api.StoreOptions;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;

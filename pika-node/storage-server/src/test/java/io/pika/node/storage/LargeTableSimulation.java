@@ -12,6 +12,12 @@ import io.pika.node.storage.read.TableReader;
 import io.pika.node.storage.read.TailBudget;
 import io.pika.node.storage.table.FoldPolicy;
 import io.pika.node.storage.table.TableSeeder;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.nio.ByteBuffer;
@@ -37,7 +43,7 @@ final class LargeTableSimulation implements ObjectStore {
   private static final int RETENTION = 20;
   private static final int FOLDS_PER_COLLECTION = 10;
   private static final int FOLDS_PER_BRANCH = 30;
-  private static final int OBJECT_BYTES = 80;
+  private static final String HEAP = "heap, MB";
 
   private interface Action {
     void run() throws Exception;
@@ -55,7 +61,6 @@ final class LargeTableSimulation implements ObjectStore {
   private long requests;
   private long deleted;
   private long collectorRequests;
-  private long heapBefore;
   /** While positive, the heap is measured at each request whose number is a multiple of it. */
   private int heapEvery;
 
@@ -84,8 +89,12 @@ final class LargeTableSimulation implements ObjectStore {
     // Loads the classes, which would count as heap.
     new LargeTableSimulation(directory, 1, FOLDS_PER_BRANCH + 1, seed).figures();
     for (String gigabytes : List.of(args).subList(3, args.length)) {
+      long heapBefore = liveHeap();
       Map<String, Double> figures = new LargeTableSimulation(directory, Long.parseLong(gigabytes),
           Integer.parseInt(args[1]), seed).figures();
+      // What an earlier simulation has left may be released during this one.
+      double idleMegabytes = Math.min(heapBefore, liveHeap()) / 1048576.0;
+      figures.computeIfPresent(HEAP, (_, megabytes) -> megabytes - idleMegabytes);
       Files.write(directory.resolve(gigabytes + ".txt"),
           figures.entrySet().stream().map(Object::toString).toList());
     }
@@ -98,7 +107,6 @@ final class LargeTableSimulation implements ObjectStore {
   }
 
   Map<String, Double> figures() throws Exception {
-    heapBefore = liveHeap();
     for (model.clockMs = 1; model.clockMs <= folds; model.clockMs++) {
       boolean watched = model.clockMs % (2 * FOLDS_PER_BRANCH) == 0;
       heapEvery = watched ? 67 : 0;
@@ -193,18 +201,44 @@ final class LargeTableSimulation implements ObjectStore {
   private void request() {
     requests++;
     if (heapEvery > 0 && requests % heapEvery == 0) {
-      note("heap, MB", (liveHeap() - heapBefore) / 1048576.0);
+      note(HEAP, liveHeapWithoutObjects() / 1048576.0);
     }
   }
 
-  /** Without the objects, which the store holds in the same heap. */
-  private long liveHeap() {
+  /** The store is in the same heap, so its objects wait in a file during the measurement. */
+  private long liveHeapWithoutObjects() {
+    Path file = directory.resolve("objects");
+    try {
+      moveObjectsTo(file);
+      long bytes = liveHeap();
+      try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+        for (int left = in.readInt(); left > 0; left--) {
+          files.objects.put(in.readUTF(), in.readNBytes(in.readInt()));
+        }
+      }
+      return bytes;
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  private void moveObjectsTo(Path file) throws IOException {
+    try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
+      out.writeInt(files.objects.size());
+      for (Map.Entry<String, byte[]> object : files.objects.entrySet()) {
+        out.writeUTF(object.getKey());
+        out.writeInt(object.getValue().length);
+        out.write(object.getValue());
+      }
+    }
+    files.objects.clear();
+  }
+
+  private static long liveHeap() {
     System.gc();
     return ManagementFactory.getMemoryPoolMXBeans().stream()
         .filter(pool -> pool.getType() == MemoryType.HEAP)
-        .mapToLong(pool -> pool.getCollectionUsage().getUsed()).sum()
-        - files.objects.entrySet().stream()
-            .mapToLong(object -> OBJECT_BYTES + object.getKey().length() + object.getValue().length).sum();
+        .mapToLong(pool -> pool.getCollectionUsage().getUsed()).sum();
   }
 
   @Override

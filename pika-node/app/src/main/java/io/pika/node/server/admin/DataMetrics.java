@@ -4,7 +4,7 @@ import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.executor.Workers;
 import io.pika.node.replica.Replication;
 import io.pika.node.store.Store;
-import io.pika.node.store.api.StoreStats;
+import io.pika.node.store.api.stats.StoreStats;
 import java.util.function.ToDoubleFunction;
 
 /** The metrics of the engine, the store and replication. A node without a store has none of them. */

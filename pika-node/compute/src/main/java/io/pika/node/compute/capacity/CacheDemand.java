@@ -1,6 +1,6 @@
 package io.pika.node.compute.capacity;
 
-import io.pika.node.store.api.RemoteStats;
+import io.pika.node.store.api.stats.RemoteStats;
 
 /**
  * Estimates how much page cache a table needs. A cache fills whatever it is given, so its size says nothing; only thrashing does. The

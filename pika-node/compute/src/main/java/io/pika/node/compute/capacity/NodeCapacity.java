@@ -12,7 +12,7 @@ import io.pika.core.rpc.LoadSample;
 import io.pika.core.topology.Topology;
 import io.pika.node.compute.SharedLimits;
 import io.pika.node.store.PageCaches;
-import io.pika.node.store.api.RemoteStats;
+import io.pika.node.store.api.stats.RemoteStats;
 import io.pika.proxy.peer.PeerRequest;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.pika.node.compute.capacity;
 
 import io.pika.core.rpc.LoadSample;
-import io.pika.node.store.api.RemoteStats;
+import io.pika.node.store.api.stats.RemoteStats;
 
 /** One table's budget and load on this node. Changed only under the lock of {@link NodeCapacity}. */
 final class TableCapacity {

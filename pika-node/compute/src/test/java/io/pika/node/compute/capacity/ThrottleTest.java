@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.pika.core.rpc.LoadSample;
 import io.pika.node.store.PageCaches;
-import io.pika.node.store.api.RemoteStats;
+import io.pika.node.store.api.stats.RemoteStats;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.peer.PeerStatus;

@@ -21,7 +21,7 @@ import io.pika.node.server.stats.ProcessMemory;
 import io.pika.node.server.stats.Statistics;
 import io.pika.node.server.stats.StoredSizes;
 import io.pika.node.settings.NodeSettings;
-import io.pika.node.store.api.StoreStats;
+import io.pika.node.store.api.stats.StoreStats;
 import io.pika.proxy.protocol.RedisVersion;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;

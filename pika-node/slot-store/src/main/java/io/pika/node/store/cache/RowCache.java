@@ -1,6 +1,6 @@
 package io.pika.node.store.cache;
 
-import io.pika.node.store.api.RowCacheStats;
+import io.pika.node.store.api.stats.RowCacheStats;
 import io.pika.node.store.memory.KeyHash;
 import io.pika.node.store.memory.RawMemory;
 import io.pika.node.store.memory.ReclamationGuard;

@@ -1,6 +1,6 @@
 package io.pika.node.store.remote;
 
-import io.pika.node.store.api.RemoteStats;
+import io.pika.node.store.api.stats.RemoteStats;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.engine.EngineBatch;
 import io.pika.node.store.engine.EngineIterator;

@@ -2,7 +2,7 @@ package io.pika.node.store.remote;
 
 import io.pika.node.log.position.SlotSummary;
 import io.pika.node.storage.TableReads;
-import io.pika.node.store.api.RemoteStats;
+import io.pika.node.store.api.stats.RemoteStats;
 import io.pika.node.store.format.Layout;
 import java.util.ArrayList;
 import java.util.List;

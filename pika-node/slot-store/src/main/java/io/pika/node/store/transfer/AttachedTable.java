@@ -8,7 +8,7 @@ import io.pika.node.log.position.SlotSummary;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads;
 import io.pika.node.store.Store;
-import io.pika.node.store.api.RemoteStats;
+import io.pika.node.store.api.stats.RemoteStats;
 import io.pika.node.store.remote.Prewarmer;
 import io.pika.node.store.remote.RemoteEngine;
 import io.pika.node.store.remote.RemoteTable;

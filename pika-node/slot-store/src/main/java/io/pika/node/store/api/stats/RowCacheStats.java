@@ -1,4 +1,4 @@
-package io.pika.node.store.api;
+package io.pika.node.store.api.stats;
 
 /**
  * What the read tier has done since the start.

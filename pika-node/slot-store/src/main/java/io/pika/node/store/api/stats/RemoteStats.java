@@ -1,4 +1,4 @@
-package io.pika.node.store.api;
+package io.pika.node.store.api.stats;
 
 /**
  * A compute node's page cache, and its requests to storage servers.

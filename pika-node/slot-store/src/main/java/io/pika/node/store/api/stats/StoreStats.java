@@ -1,4 +1,4 @@
-package io.pika.node.store.api;
+package io.pika.node.store.api.stats;
 
 import io.pika.node.log.LogStats;
 
