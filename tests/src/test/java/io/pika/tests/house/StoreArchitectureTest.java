@@ -20,15 +20,15 @@ class StoreArchitectureTest {
   private static final String STORE = "io.pika.node.store";
 
   /** Package suffixes, bottom-up. The packages of one layer are independent. */
-  private static final List<Set<String>> LAYERS = List.of(Set.of(".api", ".transaction"),
+  private static final List<Set<String>> LAYERS = List.of(Set.of(".api", ".api.stats", ".transaction"),
       Set.of(".format", ".engine"),
       Set.of(".memory", ".collection", ".rocksdb", ".remote"), Set.of(".memtable"), Set.of(".cache"),
       Set.of(".slot"),
       Set.of(".compaction", ".undo", ".watch"), Set.of(".flush"), Set.of(""), Set.of(".transfer"));
 
   /** Their public members are the API, except those whose signature names an internal type. */
-  private static final Set<String> API_PACKAGES = Set.of(".api", ".collection", ".transaction", "",
-      ".transfer");
+  private static final Set<String> API_PACKAGES = Set.of(".api", ".api.stats", ".collection", ".transaction",
+      "", ".transfer");
 
   /** The classes of other packages that the node may use, with the members that it may use. */
   private static final Map<String, Set<String>> API_MEMBERS = Map.of(
