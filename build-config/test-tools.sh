@@ -16,7 +16,9 @@ install_minio() {
 install_for_bench() {
   local kvrocks=$user_cache/tools-kvrocks
   export PATH=$PATH:$kvrocks/bin
-  [[ ${1-} == beyond && ! " $* " =~ \ (-h|--help|-V|--version)\  ]] || return 0
+  [[ $# -gt 0 && ! " $* " =~ \ (-h|--help|-V|--version)\  ]] || return 0
+  apt_install redis-server
+  [[ $1 == beyond ]] || return 0
   install_minio "the cluster's cases"
   [[ $* != *--sides* || $* == *kvrocks* ]] || return 0
   command -v kvrocks >/dev/null || conda_install kvrocks=2.14 "$kvrocks" kvrocks "the comparisons with Kvrocks"
