@@ -31,6 +31,7 @@ class QuotaIT {
         .prepare(TenantCluster.layout().node("gateway-2", "gateway")).withDedicatedCompute();
     cluster.processes().manager().set("usage-interval", "1s");
     cluster.processes().manager().set("baseline-request-units", "1");
+    cluster.processes().manager().set("max-table-size", "1mb");
     return cluster;
   });
 
@@ -157,6 +158,24 @@ class QuotaIT {
     eventually(() -> call(client, "SET a 2"));
     assertThat(usage("full").path("storedByteHours").asLong()).isPositive();
     cluster.suspend("full%2Fshop");
+  }
+
+  @Test
+  void aTableAtTheLargestSizeRefusesGrowthUntilDataIsDeleted() throws IOException {
+    TENANTS.createTenant("huge");
+    createTable("huge/shop", Map.of("serverless", true));
+    RespConnection client = TENANTS.connect("huge/shop");
+    call(client, "MSET a 1 b 2 c 3", "SET large " + "v".repeat(1_500_000));
+    eventually(() -> assertThat(client.call("SETNX", "a", "2").text()).startsWith("OOM")
+        .contains("max-table-size"));
+    assertThat(cluster.api().get("/alerts").good().toString()).contains("max-table-size");
+    assertThat(call(client, "GET a").text()).isEqualTo("1");
+
+    call(client, "DEL large");
+    eventually(() -> call(client, "SET a 2"));
+    eventually(
+        () -> assertThat(cluster.api().get("/alerts").good().toString()).doesNotContain("max-table-size"));
+    cluster.suspend("huge%2Fshop");
   }
 
   @Test
