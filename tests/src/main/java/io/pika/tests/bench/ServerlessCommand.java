@@ -63,6 +63,8 @@ final class ServerlessCommand extends MeasuringCommand {
 
   @Option(names = "--baseline", paramLabel = "BUILD", defaultValue = "be67144a", description = "A git revision or a built checkout. Default: ${DEFAULT-VALUE}.") private String baseline = "";
 
+  @Option(names = "--baseline-on", paramLabel = "KIND", defaultValue = "dedicated", description = "Like --on, for a baseline from 963ec43a on. Default: ${DEFAULT-VALUE}.") private Deployment baselineDeployment = Deployment.DEDICATED;
+
   @Option(names = "--no-baseline", description = "Leave the baseline out.") private boolean withoutBaseline;
 
   @Option(names = "--raft", description = "Also measure a raft table, on a cluster of its own.") private boolean raft;
@@ -94,12 +96,13 @@ final class ServerlessCommand extends MeasuringCommand {
         lifeCycle(clusters.getFirst());
       }
       if (baselineBuild.isPresent()) {
-        TenantCluster old = TenantCluster.start(DataPath.BASELINE, baselineBuild.get(), Deployment.DEDICATED,
+        TenantCluster old = TenantCluster.start(DataPath.BASELINE, baselineBuild.get(), baselineDeployment,
             workplace);
         clusters.add(old);
         if (parts.contains(Part.WAKE)) {
-          results.row("the same wake on the baseline",
-              percentiles(old.activations().wakes(Math.min(wakes, MAX_BASELINE_WAKES))), "");
+          int count = baselineDeployment == Deployment.DEDICATED ? Math.min(wakes, MAX_BASELINE_WAKES) : wakes;
+          old.settle();
+          results.row("the same wake on the baseline", percentiles(old.activations().wakes(count)), "");
         }
       }
       if (parts.stream().anyMatch(Part::isLoad)) {
@@ -112,6 +115,7 @@ final class ServerlessCommand extends MeasuringCommand {
 
   private void checkOptions() {
     check(deployment != Deployment.AUTO, "--on must be dedicated, shared or standalone");
+    check(baselineDeployment != Deployment.AUTO, "--baseline-on must be dedicated, shared or standalone");
     check(idleSeconds >= 1 && idleSeconds <= 3600, "--idle must be from 1 to 3600");
     check(wakes >= 1 && wakes <= 10_000, "--wakes must be from 1 to 10000");
     check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
