@@ -3,7 +3,7 @@ package io.pika.node.json;
 import io.pika.node.json.path.JsonPath;
 import io.pika.node.json.path.PathBudget;
 import io.pika.node.json.text.JsonLimits;
-import io.pika.node.json.text.JsonWriter;
+import io.pika.node.json.text.JsonWriter.Format;
 import io.pika.node.store.api.KeySpace;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
@@ -23,7 +23,8 @@ final class JsonArrays {
     JsonDocument document = JsonDocument.require(keys, args.takeBytes());
     JsonPath path = PathReplies.takePath(args);
     List<JsonNode> values = takeValues(args, keys, document.budget());
-    return update(document, path, values.size(), array -> Reply.of(array.addAll(values).size()));
+    return PathReplies.update(document, path, "an array",
+        onArrays(document, values.size(), array -> Reply.of(array.addAll(values).size())));
   }
 
   static Reply insert(Args args, KeySpace keys) {
@@ -56,12 +57,20 @@ final class JsonArrays {
 
   static Reply pop(Args args, KeySpace keys) {
     JsonDocument document = JsonDocument.require(keys, args.takeBytes());
+    // A last argument FORMAT is a legacy path.
+    ReplyFormat format = args.remaining() > 1 && args.takeIf("FORMAT")
+        ? ReplyFormat.take(args, ReplyFormat.STRINGS)
+        : ReplyFormat.STRINGS;
     JsonPath path = PathReplies.takePath(args);
     long index = args.hasNext() ? args.takeLong() : -1;
     args.expectEnd();
+    if (path.isLegacy() && format.isExpanded()) {
+      throw new RefusalException("ERR Legacy paths are supported only with FORMAT STRINGS");
+    }
     return update(document, path, 0, array -> array.isEmpty()
         ? Reply.NIL
-        : Reply.bulk(JsonWriter.text(array.remove(Math.clamp(position(index, array), 0, array.size() - 1)))));
+        : format.reply(array.remove(Math.clamp(position(index, array), 0, array.size() - 1)),
+            Format.COMPACT));
   }
 
   static Reply trim(Args args, KeySpace keys) {
@@ -91,8 +100,17 @@ final class JsonArrays {
       int from = Math.clamp(position(start, array), 0, Math.max(0, array.size() - 1));
       int to = stop == 0 ? array.size() : Math.clamp(position(stop, array), 0, array.size());
       return Reply
-          .of(IntStream.range(from, to).filter(i -> array.get(i).equals(wanted)).findFirst().orElse(-1));
+          .of(IntStream.range(from, to).filter(i -> array.get(i).equals(JsonArrays::compareScalars, wanted))
+              .findFirst().orElse(-1));
     });
+  }
+
+  /** Zero for equal values of one type, which 0.0 and -0.0 are. */
+  private static int compareScalars(JsonNode left, JsonNode right) {
+    boolean isEqual = (left.isDouble() && right.isDouble())
+        ? left.doubleValue() == right.doubleValue()
+        : left.equals(right);
+    return isEqual ? 0 : 1;
   }
 
   private static long position(long index, ArrayNode array) {
@@ -101,9 +119,14 @@ final class JsonArrays {
 
   private static Reply update(JsonDocument document, JsonPath path, int added,
       Function<ArrayNode, Reply> change) {
-    return PathReplies.update(document, path, "an array", match -> {
+    return PathReplies.rearrange(document, path, onArrays(document, added, change));
+  }
+
+  private static PathReplies.Action onArrays(JsonDocument document, int added,
+      Function<ArrayNode, Reply> change) {
+    return match -> {
       document.budget().spend(8L * added + match.value().size());
       return match.value() instanceof ArrayNode array ? change.apply(array) : null;
-    });
+    };
   }
 }

@@ -120,11 +120,8 @@ public final class JsonDocument {
     }
   }
 
-  /** Writes the tree, unless it is unchanged. */
+  /** Writes the tree even if it is unchanged, because Redis then sends an event and aborts the key's watchers. */
   void save() {
-    byte[] compact = JsonWriter.document(root());
-    if (!Arrays.equals(compact, 0, compact.length, entry.value(), 1, entry.value().length)) {
-      store(keys, key, compact, entry.expireAtMs());
-    }
+    store(keys, key, JsonWriter.document(root()), entry.expireAtMs());
   }
 }

@@ -26,12 +26,15 @@ import tools.jackson.databind.node.ObjectNode;
 final class JsonReads {
   private static final Reply HELP = Reply.array(Reply.bulk("MEMORY <key> [path] - reports the stored bytes"),
       Reply.bulk("HELP - this message"));
+  private static final Reply NEEDS_RESP3 = Reply.error("ERR FORMAT argument is not supported on RESP2");
 
   private JsonReads() {}
 
   static Reply get(Args args, KeySpace keys) {
     JsonDocument document = JsonDocument.open(keys, args.takeBytes());
     Format format = Format.COMPACT;
+    ReplyFormat shape = ReplyFormat.STRING;
+    boolean needsResp3 = false;
     List<JsonPath> paths = new ArrayList<>();
     while (args.hasNext()) {
       if (args.takeIf("INDENT")) {
@@ -40,6 +43,10 @@ final class JsonReads {
         format = new Format(format.indent(), args.takeText(), format.space());
       } else if (args.takeIf("SPACE")) {
         format = new Format(format.indent(), format.newline(), args.takeText());
+      } else if (args.takeIf("FORMAT")) {
+        // As in Redis, RESP2 refuses the option before the first path and ignores it afterwards.
+        needsResp3 |= paths.isEmpty();
+        shape = ReplyFormat.take(args, ReplyFormat.STRING);
       } else if (!args.takeIf("NOESCAPE")) {
         paths.add(PathReplies.takePath(args));
       }
@@ -47,11 +54,49 @@ final class JsonReads {
         throw new RefusalException("ERR more than " + JsonLimits.MAX_PATHS + " JSON paths");
       }
     }
-    if (document == null) {
-      return Reply.NIL;
+    if (paths.isEmpty()) {
+      paths.add(JsonPath.LEGACY_ROOT);
     }
-    if (paths.size() <= 1) {
-      return Reply.bulk(text(document, paths.isEmpty() ? JsonPath.LEGACY_ROOT : paths.getFirst(), format));
+    Reply reply = document == null
+        ? Reply.NIL
+        : shape.isExpanded() ? expanded(document, paths, shape, format) : asText(document, paths, format);
+    if (needsResp3) {
+      return new Reply.ByProtocol(NEEDS_RESP3, reply);
+    }
+    return document != null && shape.isExpanded()
+        ? new Reply.ByProtocol(textOrError(document, paths, format), reply)
+        : reply;
+  }
+
+  /** An array for each path, in either dialect, with an item for each match. */
+  private static Reply expanded(JsonDocument document, List<JsonPath> paths, ReplyFormat shape,
+      Format format) {
+    List<Reply> byPath = new ArrayList<>();
+    long bytes = 0;
+    for (JsonPath path : paths) {
+      List<Reply> values = new ArrayList<>();
+      for (Match match : document.find(path)) {
+        values.add(shape.reply(match.value(), format));
+        bytes += ReplySize.of(values.getLast());
+        JsonLimits.checkBytes(bytes);
+      }
+      byPath.add(Reply.array(values));
+    }
+    return Reply.array(byPath);
+  }
+
+  /** A legacy path without a match fails only as text. */
+  private static Reply textOrError(JsonDocument document, List<JsonPath> paths, Format format) {
+    try {
+      return asText(document, paths, format);
+    } catch (RefusalException refusal) {
+      return refusal.reply();
+    }
+  }
+
+  private static Reply asText(JsonDocument document, List<JsonPath> paths, Format format) {
+    if (paths.size() == 1) {
+      return Reply.bulk(text(document, paths.getFirst(), format));
     }
     boolean isLegacy = paths.stream().allMatch(JsonPath::isLegacy);
     ObjectNode byPath = JsonNodeFactory.instance.objectNode();

@@ -3,13 +3,15 @@ package io.pika.node.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pika.node.json.path.JsonPath;
+import io.pika.node.json.path.Match;
 import io.pika.node.json.text.JsonWriter;
 import io.pika.node.store.api.KeySpace;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
+import java.math.BigInteger;
+import java.util.function.BinaryOperator;
 import java.util.function.DoubleBinaryOperator;
-import java.util.function.LongBinaryOperator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -21,14 +23,14 @@ final class JsonScalars {
   private JsonScalars() {}
 
   static Reply increment(Args args, KeySpace keys) {
-    return calculate(args, keys, Math::addExact, Double::sum);
+    return calculate(args, keys, BigInteger::add, Double::sum);
   }
 
   static Reply multiply(Args args, KeySpace keys) {
-    return calculate(args, keys, Math::multiplyExact, (left, right) -> left * right);
+    return calculate(args, keys, BigInteger::multiply, (left, right) -> left * right);
   }
 
-  private static Reply calculate(Args args, KeySpace keys, LongBinaryOperator exact,
+  private static Reply calculate(Args args, KeySpace keys, BinaryOperator<BigInteger> exact,
       DoubleBinaryOperator rounded) {
     JsonDocument document = JsonDocument.require(keys, args.takeBytes());
     JsonPath path = PathReplies.takePath(args);
@@ -42,7 +44,7 @@ final class JsonScalars {
         results.addNull();
         return null;
       }
-      JsonNode result = result(match.value(), operand, exact, rounded);
+      JsonNode result = result(match, operand, exact, rounded);
       document.replace(match, result);
       results.add(result);
       return Reply.bulk(JsonWriter.text(result));
@@ -52,12 +54,22 @@ final class JsonScalars {
             .toList()));
   }
 
-  private static JsonNode result(JsonNode left, JsonNode right, LongBinaryOperator exact,
+  private static JsonNode result(Match match, JsonNode right, BinaryOperator<BigInteger> exact,
       DoubleBinaryOperator rounded) {
-    if (left.isLong() && right.isLong()) {
-      try {
-        return NODES.numberNode(exact.applyAsLong(left.longValue(), right.longValue()));
-      } catch (ArithmeticException overflow) {
+    JsonNode left = match.value();
+    if (left.isIntegralNumber() && right.isIntegralNumber()) {
+      BigInteger integer = exact.apply(left.bigIntegerValue(), right.bigIntegerValue());
+      if (integer.bitLength() < Long.SIZE) {
+        return NODES.numberNode(integer.longValue());
+      }
+      // As in Redis, two signed integers give an unsigned one only in an array, and only an unsigned operand outside one gives a double.
+      Match parent = match.parent();
+      boolean isElement = parent != null && parent.value().isArray();
+      boolean areSigned = left.isLong() && right.isLong();
+      if ((isElement || !areSigned) && integer.signum() > 0 && integer.bitLength() == Long.SIZE) {
+        return NODES.numberNode(integer);
+      }
+      if (isElement || areSigned) {
         throw new RefusalException("ERR numeric overflow");
       }
     }

@@ -20,6 +20,7 @@ final class JsonWrites {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   /** A merged member stays in memory. */
   private static final int STEPS_PER_MEMBER = 32;
+  private static final long STEPS_PER_COPIED_VALUE = 16;
 
   private enum Condition {
     NONE, NX, XX
@@ -31,14 +32,28 @@ final class JsonWrites {
     byte[] key = args.takeBytes();
     JsonPath path = PathReplies.takePath(args);
     byte[] text = args.takeBytes();
-    Condition condition = args.takeIf("NX")
-        ? Condition.NX
-        : args.takeIf("XX") ? Condition.XX : Condition.NONE;
-    if (args.takeIf("FPHA")) {
-      throw new RefusalException("ERR FPHA is not supported");
+    Condition condition = Condition.NONE;
+    while (args.hasNext()) {
+      if (condition == Condition.NONE && args.takeIf("NX")) {
+        condition = Condition.NX;
+      } else if (condition == Condition.NONE && args.takeIf("XX")) {
+        condition = Condition.XX;
+      } else if (args.takeIf("FORMAT")) {
+        checkInputFormat(args.takeText());
+      } else if (args.takeIf("FPHA")) {
+        throw new RefusalException("ERR FPHA is not supported");
+      } else {
+        throw new RefusalException(Reply.SYNTAX_ERROR);
+      }
     }
-    args.expectEnd();
     return setOne(keys, key, path, text, condition) ? Reply.OK : Reply.NIL;
+  }
+
+  private static void checkInputFormat(String name) {
+    if (!name.equals("JSON") && !name.equals("STRING")) {
+      throw new RefusalException(
+          name.equals("BSON") ? "ERR FORMAT BSON is not supported" : "ERR wrong format");
+    }
   }
 
   private static boolean setOne(KeySpace keys, byte[] key, JsonPath path, byte[] text, Condition condition) {
@@ -56,14 +71,20 @@ final class JsonWrites {
 
   private static boolean change(JsonDocument document, JsonPath path, Condition condition,
       Consumer<Match> action) {
+    if (condition == Condition.NX) {
+      path.requireStatic();
+    }
     List<Match> matches = document.find(path);
     if (condition == (matches.isEmpty() ? Condition.XX : Condition.NX)) {
       return false;
     }
     List<Match> targets = matches.isEmpty() ? path.vacancies(document.root(), document.budget()) : matches;
+    if (targets.isEmpty()) {
+      return false;
+    }
     targets.forEach(action);
     document.save();
-    return !targets.isEmpty();
+    return true;
   }
 
   static Reply setMany(Args args, KeySpace keys) {
@@ -89,21 +110,29 @@ final class JsonWrites {
       return setOne(keys, key, path, text, Condition.NONE) ? Reply.OK : Reply.NIL;
     }
     JsonNode patch = JsonDocument.parse(keys, text);
-    boolean found = change(document, path, Condition.NONE, match -> {
-      Match parent = match.parent();
-      if (patch.isNull() && parent != null && parent.value() instanceof ObjectNode object) {
-        object.remove(match.name());
-      } else {
-        document.replace(match, merged(match.value(), patch, document.budget()));
-      }
-    });
+    boolean found = change(document, path, Condition.NONE, match -> mergeAt(document, match, patch));
     return found ? Reply.OK : Reply.NIL;
+  }
+
+  /** As in Redis, a new member takes the patch as it is, and only a null inside the patch deletes. */
+  private static void mergeAt(JsonDocument document, Match match, JsonNode patch) {
+    if (match.value().isMissingNode()) {
+      document.replace(match, patch);
+      return;
+    }
+    // The merge into an outer match may have replaced or removed this one.
+    Match current = match.current(document.budget());
+    if (!current.value().isMissingNode()) {
+      document.replace(current, merged(current.value(), patch, document.budget()));
+    }
   }
 
   /** RFC 7396. */
   private static JsonNode merged(JsonNode target, JsonNode patch, PathBudget budget) {
     if (!patch.isObject()) {
-      return patch;
+      // A copy, because an inner match may be merged into it.
+      budget.spend(STEPS_PER_COPIED_VALUE * budget.spendOn(patch));
+      return patch.deepCopy();
     }
     ObjectNode result = target instanceof ObjectNode object ? object : NODES.objectNode();
     patch.forEachEntry((name, value) -> {
@@ -127,7 +156,14 @@ final class JsonWrites {
     // Marking first keeps the positions of later matches valid, and hides the matches inside deleted values.
     document.find(path).forEach(match -> document.replace(match, NODES.missingNode()));
     int deleted = sweep(document.root());
-    document.save();
+    if (deleted == 0) {
+      return Reply.ZERO;
+    }
+    if (document.root().isEmpty()) {
+      keys.delete(key);
+    } else {
+      document.save();
+    }
     return Reply.of(deleted);
   }
 
@@ -160,7 +196,9 @@ final class JsonWrites {
       }
       cleared++;
     }
-    document.save();
+    if (cleared > 0) {
+      document.save();
+    }
     return Reply.of(cleared);
   }
 

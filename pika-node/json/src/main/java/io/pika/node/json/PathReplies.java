@@ -8,6 +8,7 @@ import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplySize;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -38,7 +39,7 @@ final class PathReplies {
   static Reply read(JsonDocument document, JsonPath path, String type, Action action) {
     List<Match> matches = document.find(path);
     if (!path.isLegacy()) {
-      return Reply.array(applyAll(matches, action).stream().map(each -> each.orElse(Reply.NIL)).toList());
+      return all(applyAll(matches, action));
     }
     if (matches.isEmpty()) {
       throw missing(path);
@@ -51,13 +52,43 @@ final class PathReplies {
     return reply;
   }
 
-  /** A legacy path changes every match too, and answers for the last. */
+  /** A legacy path changes every match too, and answers for the last. A value that matches twice is changed twice. */
   static Reply update(JsonDocument document, JsonPath path, String type, Action action) {
-    List<Optional<Reply>> replies = applyAll(document.find(path), action);
-    document.save();
-    if (!path.isLegacy()) {
-      return Reply.array(replies.stream().map(each -> each.orElse(Reply.NIL)).toList());
+    List<Optional<Reply>> replies = applyAll(document.find(path),
+        match -> action.apply(match.current(document.budget())));
+    saveIfApplied(document, path, replies);
+    return path.isLegacy() ? last(replies, path, type) : all(replies);
+  }
+
+  /** Like {@link #update}, for commands that move the elements of arrays: it changes the matches in {@link ChangeOrder}. */
+  static Reply rearrange(JsonDocument document, JsonPath path, Action action) {
+    List<Match> matches = document.find(path);
+    List<Integer> order = ChangeOrder.ofArrays(matches, document.budget());
+    List<Optional<Reply>> replies = applyAll(order.stream().map(matches::get).toList(), action);
+    saveIfApplied(document, path, replies);
+    if (path.isLegacy()) {
+      return last(replies, path, "an array");
     }
+    List<Optional<Reply>> byMatch = new ArrayList<>(Collections.nCopies(matches.size(), Optional.empty()));
+    for (int i = 0; i < order.size(); i++) {
+      byMatch.set(order.get(i), replies.get(i));
+    }
+    return all(byMatch);
+  }
+
+  /** A nil reply is a pop from an empty array, which Redis counts as a write only for a legacy path. */
+  private static void saveIfApplied(JsonDocument document, JsonPath path, List<Optional<Reply>> replies) {
+    if (replies.stream().flatMap(Optional::stream)
+        .anyMatch(each -> path.isLegacy() || !each.equals(Reply.NIL))) {
+      document.save();
+    }
+  }
+
+  private static Reply all(List<Optional<Reply>> replies) {
+    return Reply.array(replies.stream().map(each -> each.orElse(Reply.NIL)).toList());
+  }
+
+  private static Reply last(List<Optional<Reply>> replies, JsonPath path, String type) {
     return replies.reversed().stream().flatMap(Optional::stream).findFirst()
         .orElseThrow(
             () -> new RefusalException("ERR Path '" + path.text() + "' does not exist or not " + type));
@@ -84,6 +115,9 @@ final class PathReplies {
   }
 
   static Reply number(JsonNode value) {
+    if (value.isBigInteger()) {
+      return Reply.bigNumber(value.asString());
+    }
     return value.isLong() ? Reply.of(value.longValue()) : Reply.doubleNumber(value.doubleValue());
   }
 }

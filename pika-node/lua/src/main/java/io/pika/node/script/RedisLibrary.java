@@ -96,6 +96,9 @@ final class RedisLibrary {
     } catch (ScriptHost.NotAllowed refused) {
       return failed(state, refused.text(), raises, true);
     }
+    if (reply instanceof Reply.ByProtocol both) {
+      reply = resp == 3 ? both.resp3() : both.resp2();
+    }
     Object value = ToLua.value(state, reply, resp);
     if (raises && reply instanceof Reply.Err) {
       throw state.raise(value);

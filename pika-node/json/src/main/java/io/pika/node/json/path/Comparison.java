@@ -1,9 +1,6 @@
 package io.pika.node.json.path;
 
-import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
-import io.pika.proxy.protocol.RefusalException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -12,11 +9,6 @@ import tools.jackson.databind.JsonNode;
 final class Comparison {
   static final List<String> OPERATORS = List.of("==", "!=", "=~", "<=", ">=", "<", ">");
 
-  private static final int MAX_PATTERN_LENGTH = 512;
-  /** Of a pattern with its counted repetitions written out. RE2/J recurses over that form. */
-  private static final int MAX_EXPANDED_LENGTH = 2048;
-  private static final Pattern REPETITION = Pattern.compile("\\{(?:\\d*,)?(\\d{1,9}),?\\}");
-
   private final String operator;
   private volatile @Nullable Pattern compiled;
 
@@ -24,19 +16,26 @@ final class Comparison {
     this.operator = operator;
   }
 
-  /** False unless each side has exactly one value. */
+  /** Whether any pair of values passes. {@code !=} negates {@code ==}, so it alone holds for an absent member. */
   boolean holds(List<Match> lefts, List<Match> rights, PathBudget budget) {
-    if (lefts.size() != 1 || rights.size() != 1) {
-      return false;
+    boolean isNegated = operator.equals("!=");
+    // The outer loop is over the right side, so that each regular expression is compiled once.
+    for (Match right : rights) {
+      for (Match left : lefts) {
+        if (passes(left.value(), right.value(), budget)) {
+          return !isNegated;
+        }
+      }
     }
-    JsonNode left = lefts.getFirst().value();
-    JsonNode right = rights.getFirst().value();
+    return isNegated;
+  }
+
+  private boolean passes(JsonNode left, JsonNode right, PathBudget budget) {
     budget.spendOn(left);
     return switch (operator) {
       case "=~" ->
         left.isString() && right.isString() && matches(left.stringValue(), right.stringValue(), budget);
-      case "==" -> order(left, right) == 0;
-      case "!=" -> order(left, right) != 0;
+      case "==", "!=" -> left.equals((one, other) -> order(one, other) == 0 ? 0 : 1, right);
       case "<=" -> order(left, right) <= 0;
       case ">=" -> order(left, right) >= 0;
       case "<" -> order(left, right) < 0;
@@ -44,53 +43,45 @@ final class Comparison {
     };
   }
 
-  /** NaN if the two are neither equal nor ordered. */
+  /** NaN unless the two are scalars of one type. */
   private static double order(JsonNode left, JsonNode right) {
     if (left.isLong() && right.isLong()) {
       return Long.compare(left.longValue(), right.longValue());
+    }
+    if (left.isIntegralNumber() && right.isIntegralNumber()) {
+      return left.bigIntegerValue().compareTo(right.bigIntegerValue());
     }
     if (left.isNumber() && right.isNumber()) {
       return left.doubleValue() - right.doubleValue();
     }
     if (left.isString() && right.isString()) {
-      return left.stringValue().compareTo(right.stringValue());
+      return compareCodePoints(left.stringValue(), right.stringValue());
     }
-    return left.equals(right) ? 0 : Double.NaN;
+    if (left.isBoolean() && right.isBoolean()) {
+      return Boolean.compare(left.booleanValue(), right.booleanValue());
+    }
+    return left.isNull() && right.isNull() ? 0 : Double.NaN;
+  }
+
+  /** The order of the UTF-8 bytes. That of UTF-16 differs above U+FFFF. */
+  private static int compareCodePoints(String left, String right) {
+    int order = left.compareTo(right);
+    int shared = order == 0 ? 0 : Math.min(left.length(), right.length());
+    for (int i = 0; i < shared; i++) {
+      if (left.charAt(i) != right.charAt(i)) {
+        return Integer.compare(left.codePointAt(i), right.codePointAt(i));
+      }
+    }
+    return order;
   }
 
   private boolean matches(String text, String expression, PathBudget budget) {
     Pattern pattern = compiled;
     if (pattern == null || !pattern.pattern().equals(expression)) {
-      budget.spend(MAX_EXPANDED_LENGTH);
-      pattern = compile(expression);
+      pattern = FilterPatterns.compile(expression, budget);
       compiled = pattern;
     }
     budget.spend((text.length() + 1L) * pattern.programSize() / 8);
     return pattern.matcher(text).find();
-  }
-
-  private static Pattern compile(String expression) {
-    if (expression.length() > MAX_PATTERN_LENGTH || expandedLength(expression) > MAX_EXPANDED_LENGTH) {
-      throw new RefusalException("ERR the regular expression is too large");
-    }
-    try {
-      return Pattern.compile(expression);
-    } catch (PatternSyntaxException e) {
-      throw new RefusalException("ERR invalid regular expression: " + e.getDescription());
-    }
-  }
-
-  /** An upper bound: a repeated group or quotation is taken to contain everything before it. */
-  private static double expandedLength(String expression) {
-    double length = 0;
-    int from = 0;
-    for (Matcher found = REPETITION.matcher(expression); found.find(); from = found.end()) {
-      length += found.start() - from;
-      int count = Math.max(1, Integer.parseInt(found.group(1)));
-      boolean isGroup = expression.startsWith(")", found.start() - 1)
-          || expression.startsWith("\\E", found.start() - 2);
-      length = isGroup ? length * count : length + count;
-    }
-    return length + expression.length() - from;
   }
 }

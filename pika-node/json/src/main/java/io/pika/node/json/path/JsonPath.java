@@ -51,16 +51,24 @@ public final class JsonPath {
     return follow(steps, root, new PathSelector.Context(root, budget));
   }
 
+  /** Refuses a path that could have several matches, because only a path of names and indexes can add a member. */
+  public void requireStatic() {
+    if (!steps.stream()
+        .allMatch(step -> step instanceof PathSelector.Name || step instanceof PathSelector.Index)) {
+      throw new RefusalException("ERR wrong static path");
+    }
+  }
+
   /** Where a path without matches would add its last name. */
   public List<Match> vacancies(JsonNode root, PathBudget budget) {
+    requireStatic();
+    if (!(steps.getLast() instanceof PathSelector.Name(String name))) {
+      throw new RefusalException("ERR array index out of range");
+    }
     List<Match> parents = follow(steps.subList(0, steps.size() - 1), root,
         new PathSelector.Context(root, budget));
-    return switch (steps.getLast()) {
-      case PathSelector.Name(String name) -> parents.stream().filter(parent -> parent.value().isObject())
-          .map(parent -> new Match(JsonNodeFactory.instance.missingNode(), parent, name, 0)).toList();
-      case PathSelector.Index _ -> throw new RefusalException("ERR array index out of range");
-      default -> throw new RefusalException("ERR wrong static path");
-    };
+    return parents.stream().filter(parent -> parent.value().isObject())
+        .map(parent -> new Match(JsonNodeFactory.instance.missingNode(), parent, name, 0)).toList();
   }
 
   static List<Match> follow(List<PathSelector> steps, JsonNode start, PathSelector.Context context) {

@@ -33,6 +33,9 @@ public final class PathBudget {
   /** Pays for a pass over a value, such as a comparison. Returns the number of values in it. */
   public int spendOn(JsonNode value) {
     spend(value.isString() ? 1 + value.stringValue().length() / 64 : 1);
+    for (String name : value.propertyNames()) {
+      spend(name.length() / 64);
+    }
     int count = 1;
     for (JsonNode child : value) {
       count += spendOn(child);

@@ -19,7 +19,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 final class PathParser {
   private static final int MAX_LENGTH = 4096;
   private static final int MAX_NESTING = 32;
-  private static final int MAX_DIGITS = 18;
+  /** Beyond every array, and small enough that a slice cannot overflow. */
+  private static final double MAX_INDEX = Integer.MAX_VALUE;
   private static final String NOT_IN_NAMES = ".[]()*?,'\"=!<>&| \t\r\n";
 
   private final String text;
@@ -100,11 +101,7 @@ final class PathParser {
     if (sign > 0 && !isDigit(peek())) {
       return null;
     }
-    String digits = run(PathParser::isDigit, "a digit");
-    if (digits.length() > MAX_DIGITS) {
-      throw expected("a smaller index");
-    }
-    return sign * Long.parseLong(digits);
+    return sign * (long) Math.min(Double.parseDouble(run(PathParser::isDigit, "a digit")), MAX_INDEX);
   }
 
   private static boolean isDigit(int letter) {

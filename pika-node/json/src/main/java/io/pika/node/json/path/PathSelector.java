@@ -1,5 +1,8 @@
 package io.pika.node.json.path;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -23,11 +26,12 @@ sealed interface PathSelector {
     }
   }
 
+  /** As in Redis, an index before the start selects the first element. */
   record Index(long index) implements PathSelector {
     @Override
     public void select(Match from, Context context, Consumer<Match> out) {
-      long position = index < 0 ? from.value().size() + index : index;
-      if (from.value().isArray() && position >= 0 && position < from.value().size()) {
+      long position = index < 0 ? Math.max(0, from.value().size() + index) : index;
+      if (from.value().isArray() && position < from.value().size()) {
         out.accept(from.element((int) position));
       }
     }
@@ -56,7 +60,7 @@ sealed interface PathSelector {
 
     @Override
     public void select(Match from, Context context, Consumer<Match> out) {
-      from.forEachChild(child -> {
+      from.children().forEachRemaining(child -> {
         if (condition.test(child.value(), context)) {
           out.accept(child);
         }
@@ -72,12 +76,24 @@ sealed interface PathSelector {
     }
   }
 
+  /** Walks without recursion: nested filters would multiply the depth of the stack by that of the document. */
   record Descendants(PathSelector selector) implements PathSelector {
     @Override
     public void select(Match from, Context context, Consumer<Match> out) {
-      context.budget().spend(1);
-      selector.select(from, context, out);
-      from.forEachChild(child -> select(child, context, out));
+      Deque<Iterator<Match>> levels = new ArrayDeque<>();
+      levels.push(List.of(from).iterator());
+      while (!levels.isEmpty()) {
+        if (!levels.getFirst().hasNext()) {
+          levels.pop();
+          continue;
+        }
+        Match next = levels.getFirst().next();
+        context.budget().spend(1);
+        if (!next.value().isEmpty()) {
+          selector.select(next, context, out);
+          levels.push(next.children());
+        }
+      }
     }
   }
 }
