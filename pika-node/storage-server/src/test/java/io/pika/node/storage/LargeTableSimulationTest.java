@@ -44,9 +44,10 @@ class LargeTableSimulationTest {
   private void simulate() throws Exception {
     Path log = directory.resolve("log");
     Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-Xmx1500m",
+        // The names of the store's objects take most of it.
+        "-Xmx" + (1000 + Long.parseLong(LARGE_GIGABYTES) / 2) + "m",
         "-XX:+UseSerialGC", "-XX:MarkSweepDeadRatio=0", "-XX:SoftRefLRUPolicyMSPerMB=0",
-        "-XX:TieredStopAtLevel=1",
+        "-XX:TieredStopAtLevel=" + (Long.parseLong(LARGE_GIGABYTES) > 1000 ? 4 : 1),
         "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
         LargeTableSimulation.class.getName(),
         directory.toString(), System.getProperty("pika.large.folds", "120"),
