@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.node.type.generic.KeySize;
+import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The size by which a key is evicted, compared with the rows that it has. */
 class KeySizeTest extends SlotFixture {
@@ -45,5 +47,17 @@ class KeySizeTest extends SlotFixture {
         (batch, keys) -> KeySize.storedBytes(keys,
             SlotSampler.page(batch, keys, Bytes.of(KEY), 1).keys().getFirst()));
     assertThat(estimate).isCloseTo(stored, withinPercentage(10));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {500, 50_000})
+  void aDocumentCountsAsItsText(int elements) {
+    run("JSON.SET k $ [" + "1,".repeat(elements) + "1]");
+    assertThat(new SlotSampler(store).bytesPerKey(1, 0, new Random(1))).isCloseTo(2L * elements,
+        withinPercentage(1));
+    long estimate = inSlot(
+        (batch, keys) -> KeySize.storedBytes(keys,
+            SlotSampler.page(batch, keys, Bytes.of(KEY), 1).keys().getFirst()));
+    assertThat(estimate).isCloseTo(2L * elements, withinPercentage(10));
   }
 }

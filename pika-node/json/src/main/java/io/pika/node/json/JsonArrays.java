@@ -17,6 +17,8 @@ import tools.jackson.databind.node.ArrayNode;
 
 /** The JSON commands that search and change arrays. */
 final class JsonArrays {
+  private static final int ELEMENTS_MOVED_PER_STEP = 64;
+
   private JsonArrays() {}
 
   static Reply append(Args args, KeySpace keys) {
@@ -37,9 +39,8 @@ final class JsonArrays {
       if (at < 0 || at > array.size()) {
         throw new RefusalException("ERR index out of bounds");
       }
-      List<JsonNode> all = new ArrayList<>(array.values());
-      all.addAll((int) at, values);
-      return Reply.of(array.removeAll().addAll(all).size());
+      elements(array).addAll((int) at, values);
+      return Reply.of(array.size());
     });
   }
 
@@ -79,9 +80,11 @@ final class JsonArrays {
     long start = args.takeLong();
     long stop = args.takeLong();
     return update(document, path, 0, array -> {
-      List<JsonNode> kept = array.valueStream().limit(Math.clamp(position(stop, array), 0, array.size()) + 1L)
-          .skip(Math.max(0, position(start, array))).toList();
-      return Reply.of(array.removeAll().addAll(kept).size());
+      int end = Math.min(array.size(), Math.clamp(position(stop, array), 0, array.size()) + 1);
+      int first = Math.clamp(position(start, array), 0, end);
+      elements(array).subList(end, array.size()).clear();
+      elements(array).subList(0, first).clear();
+      return Reply.of(array.size());
     });
   }
 
@@ -113,6 +116,11 @@ final class JsonArrays {
     return isEqual ? 0 : 1;
   }
 
+  /** The array's own list, through which a range changes without a pass over the other elements. */
+  static List<JsonNode> elements(ArrayNode array) {
+    return (List<JsonNode>) array.values();
+  }
+
   private static long position(long index, ArrayNode array) {
     return index < 0 ? array.size() + index : index;
   }
@@ -125,7 +133,7 @@ final class JsonArrays {
   private static PathReplies.Action onArrays(JsonDocument document, int added,
       Function<ArrayNode, Reply> change) {
     return match -> {
-      document.budget().spend(8L * added + match.value().size());
+      document.budget().spend(8L * added + match.value().size() / ELEMENTS_MOVED_PER_STEP);
       return match.value() instanceof ArrayNode array ? change.apply(array) : null;
     };
   }

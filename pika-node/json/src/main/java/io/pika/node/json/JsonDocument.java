@@ -1,5 +1,6 @@
 package io.pika.node.json;
 
+import io.pika.node.json.paged.PagedDocument;
 import io.pika.node.json.path.JsonPath;
 import io.pika.node.json.path.Match;
 import io.pika.node.json.path.PathBudget;
@@ -19,18 +20,19 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The JSON key that one command has opened. It is parsed only if a path needs that.
+ * The JSON key that one command has opened. It is parsed only if a path needs that. A large one is a {@link PagedDocument}, and any other lies in its
+ * entry:
  *
  * <pre>| format u8 = 1 | compact JSON text |</pre>
  */
 public final class JsonDocument {
   private static final byte FORMAT = 1;
-  private static final int PARSED_BYTES_PER_MICROSECOND = 128;
 
   private final KeySpace keys;
   private final byte[] key;
   private final Entry entry;
   private final PathBudget budget;
+  private final @Nullable PagedDocument pages;
   private @Nullable JsonNode root;
 
   private JsonDocument(KeySpace keys, byte[] key, Entry entry) {
@@ -38,12 +40,13 @@ public final class JsonDocument {
     this.key = key;
     this.entry = entry;
     this.budget = new PathBudget(keys::work);
+    this.pages = entry.type() == Entry.PAGED_JSON ? new PagedDocument(keys, entry) : null;
   }
 
   /** Null if there is no such key. A key of another type is refused. */
   public static @Nullable JsonDocument open(KeySpace keys, byte[] key) {
     Entry entry = keys.find(key);
-    if (entry != null && entry.type() != Entry.JSON) {
+    if (entry != null && !Entry.isJson(entry.type())) {
       throw new RefusalException(Reply.WRONG_TYPE);
     }
     return entry == null ? null : new JsonDocument(keys, key, entry);
@@ -62,7 +65,7 @@ public final class JsonDocument {
   }
 
   static JsonNode parse(KeySpace keys, byte[] text) {
-    keys.work(text.length / PARSED_BYTES_PER_MICROSECOND);
+    keys.work(text.length / JsonReader.BYTES_PER_MICROSECOND);
     return JsonReader.parse(text);
   }
 
@@ -73,21 +76,26 @@ public final class JsonDocument {
   }
 
   private static void store(KeySpace keys, byte[] key, byte[] compact, long expireAtMs) {
-    byte[] value = ByteBuffer.allocate(1 + compact.length).put(FORMAT).put(compact).array();
-    keys.put(key, new Entry(Entry.JSON, expireAtMs, value));
+    if (!PagedDocument.put(keys, key, compact, expireAtMs)) {
+      byte[] value = ByteBuffer.allocate(1 + compact.length).put(FORMAT).put(compact).array();
+      keys.put(key, new Entry(Entry.JSON, expireAtMs, value));
+    }
   }
 
-  public static byte[] textOf(Entry entry) {
+  public static byte[] textOf(KeySpace keys, byte[] key) {
+    return require(keys, key).text();
+  }
+
+  /** As it was opened. */
+  public byte[] text() {
+    if (pages != null) {
+      return pages.text();
+    }
     if (entry.value()[0] != FORMAT) {
       throw new IllegalStateException(
           "JSON format " + entry.value()[0] + " needs a newer version of the node");
     }
     return Arrays.copyOfRange(entry.value(), 1, entry.value().length);
-  }
-
-  /** As it was opened. */
-  public byte[] text() {
-    return textOf(entry);
   }
 
   long expireAtMs() {
@@ -100,7 +108,7 @@ public final class JsonDocument {
 
   JsonNode root() {
     if (root == null) {
-      root = parse(keys, text());
+      root = pages == null ? parse(keys, text()) : pages.root();
     }
     return root;
   }
@@ -122,6 +130,8 @@ public final class JsonDocument {
 
   /** Writes the tree even if it is unchanged, because Redis then sends an event and aborts the key's watchers. */
   void save() {
-    store(keys, key, JsonWriter.document(root()), entry.expireAtMs());
+    if (pages == null || !pages.save(key, root())) {
+      store(keys, key, JsonWriter.document(root()), entry.expireAtMs());
+    }
   }
 }

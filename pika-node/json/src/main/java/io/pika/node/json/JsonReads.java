@@ -130,7 +130,7 @@ final class JsonReads {
     while (args.remaining() > 1) {
       byte[] key = args.takeBytes();
       Entry entry = keys.find(key);
-      JsonDocument document = entry == null || entry.type() != Entry.JSON
+      JsonDocument document = entry == null || !Entry.isJson(entry.type())
           ? null
           : JsonDocument.open(keys, key);
       values.add(document == null || lacks(document, path)

@@ -1,5 +1,7 @@
 package io.pika.node.json;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pika.node.json.path.JsonPath;
 import io.pika.node.json.path.Match;
 import io.pika.node.json.path.PathBudget;
@@ -8,7 +10,10 @@ import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
+import java.util.IdentityHashMap;
+import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -154,8 +159,9 @@ final class JsonWrites {
       return document != null && keys.delete(key) ? Reply.ONE : Reply.ZERO;
     }
     // Marking first keeps the positions of later matches valid, and hides the matches inside deleted values.
-    document.find(path).forEach(match -> document.replace(match, NODES.missingNode()));
-    int deleted = sweep(document.root());
+    List<Match> matches = document.find(path);
+    matches.forEach(match -> document.replace(match, NODES.missingNode()));
+    int deleted = sweep(matches.stream().filter(match -> !isInsideMarked(match)).toList());
     if (deleted == 0) {
       return Reply.ZERO;
     }
@@ -167,16 +173,35 @@ final class JsonWrites {
     return Reply.of(deleted);
   }
 
-  private static int sweep(JsonNode node) {
-    int before = node.size();
-    if (node instanceof ObjectNode object) {
-      object.removeIf(JsonNode::isMissingNode);
-    } else if (node instanceof ArrayNode array) {
-      array.removeIf(JsonNode::isMissingNode);
+  private static boolean isInsideMarked(Match match) {
+    Match child = requireNonNull(match.parent());
+    for (Match parent = child.parent(); parent != null; parent = parent.parent()) {
+      JsonNode container = parent.value();
+      if ((container.isObject() ? container.path(child.name()) : container.path(child.index())).isMissingNode()) {
+        return true;
+      }
+      child = parent;
     }
-    int removed = before - node.size();
-    for (JsonNode child : node) {
-      removed += sweep(child);
+    return false;
+  }
+
+  /** Removes marked values, and returns their number. */
+  private static int sweep(List<Match> marked) {
+    int removed = 0;
+    IdentityHashMap<ArrayNode, IntSummaryStatistics> indexes = new IdentityHashMap<>();
+    for (Match match : marked) {
+      JsonNode parent = requireNonNull(match.parent()).value();
+      if (parent instanceof ObjectNode object) {
+        removed += object.remove(match.name()) == null ? 0 : 1;
+      } else {
+        indexes.computeIfAbsent((ArrayNode) parent, _ -> new IntSummaryStatistics()).accept(match.index());
+      }
+    }
+    for (Map.Entry<ArrayNode, IntSummaryStatistics> each : indexes.entrySet()) {
+      List<JsonNode> elements = JsonArrays.elements(each.getKey());
+      int before = elements.size();
+      elements.subList(each.getValue().getMin(), each.getValue().getMax() + 1).removeIf(JsonNode::isMissingNode);
+      removed += before - elements.size();
     }
     return removed;
   }

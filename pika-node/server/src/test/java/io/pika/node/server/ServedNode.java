@@ -153,9 +153,18 @@ public final class ServedNode implements AutoCloseable {
     return this;
   }
 
+  ServedNode atLevel(int featureLevel) {
+    topology.apply(finalization(topology, featureLevel));
+    return this;
+  }
+
   static TopologyChange finalization(Topology topology) {
+    return finalization(topology, FeatureLevel.MAX);
+  }
+
+  private static TopologyChange finalization(Topology topology, int featureLevel) {
     return new TopologyChange(topology.version() + 1, 0, false, List.of(), List.of(), List.of(), List.of(),
-        List.of(), new ClusterConfig(FeatureLevel.MAX, List.of()));
+        List.of(), new ClusterConfig(featureLevel, List.of()));
   }
 
   public void drop(int table) {

@@ -87,11 +87,11 @@ public final class SlotSampler {
   }
 
   private static long valueBytes(KeySpace keys, Entry entry) {
-    if (entry.type() == Entry.STRING) {
+    if (!entry.isCollection()) {
       return entry.value().length;
     }
     CollectionHead head = entry.head();
-    if (entry.type() == Entry.PAGED_STRING) {
+    if (Entry.isPaged(entry.type())) {
       return head.size();
     }
     long bytes = 0;

@@ -195,7 +195,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   @Nullable
   ChangedKeys documentsIfIndexed(byte @Nullable [] entry) {
-    if (entry == null || (entry[0] != Entry.HASH && entry[0] != Entry.JSON)
+    if (entry == null || (entry[0] != Entry.HASH && !Entry.isJson(entry[0]))
         || !slot.mayBeIndexed(batch.epoch)) {
       return null;
     }

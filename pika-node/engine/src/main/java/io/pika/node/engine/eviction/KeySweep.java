@@ -73,7 +73,7 @@ final class KeySweep {
       seen.add(new Seen(space.slot(), sample.key(), sample.head().expireAtMs()));
       long size = KeySize.storedBytes(space, sample);
       pageBytes += size;
-      if (sample.head().type() == Entry.HASH || sample.head().type() == Entry.JSON) {
+      if (sample.head().type() == Entry.HASH || Entry.isJson(sample.head().type())) {
         documents.put(sample.key(), size);
       }
     }

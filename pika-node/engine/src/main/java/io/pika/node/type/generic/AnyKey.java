@@ -70,7 +70,7 @@ public final class AnyKey {
       case Entry.LIST -> "list";
       case Entry.SET -> "set";
       case Entry.ZSET -> "zset";
-      case Entry.JSON -> RdbType.Kind.JSON.typeName();
+      case Entry.JSON, Entry.PAGED_JSON -> RdbType.Kind.JSON.typeName();
       case Entry.BLOOM -> RdbType.Kind.BLOOM.typeName();
       case Entry.STREAM -> "stream";
       default -> throw new IllegalStateException("no type has code " + type);
@@ -177,7 +177,7 @@ public final class AnyKey {
   private static String encoding(KeySpace keys, byte[] key, Entry entry) {
     return switch (entry.type()) {
       case Entry.STRING -> StringEncoding.of(entry.value()).redisName();
-      case Entry.PAGED_STRING, Entry.JSON, Entry.BLOOM -> StringEncoding.RAW.redisName();
+      case Entry.PAGED_STRING, Entry.JSON, Entry.PAGED_JSON, Entry.BLOOM -> StringEncoding.RAW.redisName();
       case Entry.HASH -> {
         String compact = entry.head().cleanup() == null ? "listpack" : "listpackex";
         yield Hashes.isCompact(keys, key) ? compact : "hashtable";

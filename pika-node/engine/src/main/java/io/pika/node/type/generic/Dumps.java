@@ -132,7 +132,7 @@ public final class Dumps {
         SortedSetDump.write(out, SortedSets.size(keys, key), members(keys, key, Direction.UP),
             members(keys, key, Direction.DOWN), bytesMax);
       case Entry.LIST -> ListDump.write(out, to -> eachItem(keys, key, to), bytesMax);
-      case Entry.JSON -> ModuleValue.json(JsonDocument.textOf(entry)).write(out);
+      case Entry.JSON -> ModuleValue.json(JsonDocument.textOf(keys, key)).write(out);
       case Entry.BLOOM -> BloomDumps.dump(keys, key).write(out);
       case Entry.STREAM -> StreamDumps.write(keys, key, out, bytesMax);
       default -> throw new IllegalStateException("no type has code " + entry.type());

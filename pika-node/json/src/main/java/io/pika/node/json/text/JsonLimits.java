@@ -23,7 +23,7 @@ public final class JsonLimits {
     }
   }
 
-  static void checkDepth(int depth) {
+  public static void checkDepth(int depth) {
     if (depth > MAX_DEPTH) {
       throw new RefusalException("ERR recursion limit exceeded: JSON nests at most " + MAX_DEPTH + " levels");
     }

@@ -19,6 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Builds a tree that keeps the order of members, and keeps 64-bit integers apart from doubles. */
 public final class JsonReader {
+  public static final int BYTES_PER_MICROSECOND = 128;
   /** Without a shared table of names, which tenants could fill. */
   private static final JsonFactory PARSERS = JsonFactory.builder()
       .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES).build();

@@ -28,7 +28,7 @@ public sealed interface StoredDocument {
   /** Null if the key is absent or has another type. */
   static @Nullable StoredDocument open(KeySpace slot, byte[] key, Schema.KeyType type) {
     Entry entry = slot.find(key);
-    if (entry == null || entry.type() != (type == Schema.KeyType.HASH ? Entry.HASH : Entry.JSON)) {
+    if (entry == null || entry.shownType() != (type == Schema.KeyType.HASH ? Entry.HASH : Entry.JSON)) {
       return null;
     }
     if (type == Schema.KeyType.JSON) {

@@ -24,6 +24,8 @@ public record Entry(byte type, long expireAtMs, byte[] value) {
   public static final byte JSON = 8;
   /** From feature level 3. The size in its head is in bytes. */
   public static final byte BLOOM = 9;
+  /** From feature level 4: a large document, which is a collection to the store. The size in its head is in bytes. */
+  public static final byte PAGED_JSON = 10;
 
   public Entry {
     if (expireAtMs < 0) {
@@ -47,7 +49,11 @@ public record Entry(byte type, long expireAtMs, byte[] value) {
 
   /** Whether the size in its head counts bytes instead of elements. */
   public static boolean isPaged(byte type) {
-    return type == PAGED_STRING || type == BLOOM;
+    return type == PAGED_STRING || type == BLOOM || type == PAGED_JSON;
+  }
+
+  public static boolean isJson(byte type) {
+    return type == JSON || type == PAGED_JSON;
   }
 
   /** Whether it is a collection to clients too. */
@@ -63,9 +69,13 @@ public record Entry(byte type, long expireAtMs, byte[] value) {
     return CollectionHead.decode(value);
   }
 
-  /** The type as clients see it: never PAGED_STRING. */
+  /** The type as clients see it: never PAGED_STRING or PAGED_JSON. */
   public byte shownType() {
-    return type == PAGED_STRING ? STRING : type;
+    return shownType(type);
+  }
+
+  public static byte shownType(byte type) {
+    return type == PAGED_STRING ? STRING : type == PAGED_JSON ? JSON : type;
   }
 
   public boolean expires() {

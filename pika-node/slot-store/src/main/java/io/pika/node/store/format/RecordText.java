@@ -115,6 +115,7 @@ public final class RecordText {
       case Entry.ZSET -> "ZSET";
       case Entry.STREAM -> "STREAM";
       case Entry.BLOOM -> "pages of BLOOM";
+      case Entry.PAGED_JSON -> "pages of JSON";
       default -> "collection";
     };
   }

@@ -18,7 +18,7 @@ public final class LoggedEntry {
   private LoggedEntry() {}
 
   public static byte type(byte[] entry) {
-    return entry[0] == Entry.PAGED_STRING ? Entry.STRING : entry[0];
+    return Entry.shownType(entry[0]);
   }
 
   public static long expireAtMs(byte[] entry) {
