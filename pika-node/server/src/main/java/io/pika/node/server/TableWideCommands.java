@@ -1,6 +1,7 @@
 package io.pika.node.server;
 
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.core.memory.TenantMemory;
@@ -8,7 +9,9 @@ import io.pika.core.model.Partitioner;
 import io.pika.node.command.registry.TableSlots;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.scan.RangeExecutor;
+import io.pika.node.isolation.WorkerShares;
 import io.pika.node.search.command.SearchCommands;
+import io.pika.node.search.index.CellCache;
 import io.pika.node.search.index.SlotIndexer;
 import io.pika.node.search.leader.SearchLeader;
 import io.pika.node.server.auth.TableUsers;
@@ -26,16 +29,21 @@ import java.util.function.IntFunction;
 
 /** Wires the commands over whole tables, among them both halves of search. */
 final class TableWideCommands implements MeterBinder {
+  /** The part of the heap that cached vectors may take. */
+  private static final int VECTOR_CACHE_DIVISOR = 10;
+
   private final ServerParts parts;
   private final ThreadPools pools;
   private final TenantMemory memory;
-  private final SlotIndexer indexer = new SlotIndexer();
+  private final SlotIndexer indexer;
   private final LongAdder rowsRead = new LongAdder();
 
   TableWideCommands(ServerParts parts, ThreadPools pools, TenantMemory memory) {
     this.parts = parts;
     this.pools = pools;
     this.memory = memory;
+    this.indexer = new SlotIndexer(new CellCache(Runtime.getRuntime().maxMemory() / VECTOR_CACHE_DIVISOR,
+        parts.timer(), parts.leadership(), new WorkerShares(parts.topology(), parts.self())::shareOf));
   }
 
   /** What this node runs for the slots that it leads. */
@@ -63,6 +71,11 @@ final class TableWideCommands implements MeterBinder {
         .description("Index rows read for the searches of this node's clients").register(registry);
     FunctionCounter.builder("pika.search.document.updates", indexer, SlotIndexer::updates)
         .description("Documents indexed by writes and backfills in the slots that this node leads")
+        .register(registry);
+    Gauge.builder("pika.search.vector.cache.bytes", indexer.cells(), CellCache::bytes)
+        .description("Heap used by the cached vectors of approximate indexes").register(registry);
+    FunctionCounter.builder("pika.search.vector.cache.misses", indexer.cells(), CellCache::loadedRows)
+        .description("Vectors that approximate searches read from the store because they were not cached")
         .register(registry);
   }
 }

@@ -10,34 +10,74 @@ import io.pika.node.search.schema.VectorSpec;
 import io.pika.node.store.api.ElementWalk;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
+import java.util.Arrays;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntPredicate;
+import org.apache.lucene.util.NumericUtils;
 import org.jspecify.annotations.Nullable;
 
 /** The centers of a vector field's cells in one slot, by cell number. Immutable. */
-public record Centroids(NavigableMap<Integer, byte[]> byCell) {
-  private static final int ENTRY_OVERHEAD_BYTES = 80;
+public final class Centroids {
+  private static final int OVERHEAD_BYTES = 200;
+
+  /** Ascending, and in the order of the vectors. */
+  private final int[] cells;
+  private final VectorBlock vectors;
+
+  private Centroids(int dimensions, NavigableMap<Integer, byte[]> byCell) {
+    this.cells = byCell.keySet().stream().mapToInt(Integer::intValue).toArray();
+    this.vectors = new VectorBlock(dimensions, byCell.values());
+  }
+
+  int size() {
+    return cells.length;
+  }
+
+  int lastCell() {
+    return cells[cells.length - 1];
+  }
+
+  private NavigableMap<Integer, byte[]> byCell(IntPredicate wanted) {
+    NavigableMap<Integer, byte[]> byCell = new TreeMap<>();
+    for (int i = 0; i < cells.length; i++) {
+      if (wanted.test(cells[i])) {
+        byCell.put(cells[i], vectors.stored(i));
+      }
+    }
+    return byCell;
+  }
+
+  Centroids only(Set<Integer> wanted) {
+    return new Centroids(vectors.dimensions(), byCell(wanted::contains));
+  }
 
   int nearest(Quantized vector) {
-    int best = byCell.firstKey();
+    VectorBlock.Probe probe = new VectorBlock.Probe(vector, VectorSpec.Metric.L2);
+    int best = cells[0];
     float least = Float.POSITIVE_INFINITY;
-    for (Map.Entry<Integer, byte[]> cell : byCell.entrySet()) {
-      float rank = vector.rank(cell.getValue());
+    for (int i = 0; i < cells.length; i++) {
+      float rank = probe.rank(vectors, i);
       if (rank < least) {
         least = rank;
-        best = cell.getKey();
+        best = cells[i];
       }
     }
     return best;
   }
 
-  public List<Integer> nearestFirst(Quantized vector, VectorSpec.Metric metric) {
-    return byCell.entrySet().stream()
-        .map(cell -> Map.entry(cell.getKey(), vector.rank(cell.getValue(), metric)))
-        .sorted(Map.Entry.comparingByValue()).map(Map.Entry::getKey).toList();
+  /** Returns the numbers of all cells. */
+  public int[] nearestFirst(VectorBlock.Probe probe) {
+    long[] ranked = new long[cells.length];
+    for (int i = 0; i < cells.length; i++) {
+      ranked[i] = ((long) NumericUtils.floatToSortableInt(probe.rank(vectors, i)) << Integer.SIZE) | cells[i];
+    }
+    Arrays.sort(ranked);
+    int[] order = new int[ranked.length];
+    Arrays.setAll(order, i -> (int) ranked[i]);
+    return order;
   }
 
   /** Caches centroids by a random stamp that is rewritten with each change, so rollbacks and replication need no invalidation. */
@@ -45,34 +85,37 @@ public record Centroids(NavigableMap<Integer, byte[]> byCell) {
     private final Cache<Bytes, Centroids> cache = Caffeine.newBuilder().executor(Runnable::run)
         .maximumWeight(Runtime.getRuntime().maxMemory() / 16).expireAfterAccess(Duration.ofMinutes(5))
         .<Bytes, Centroids>weigher(
-            (_, all) -> all.byCell.values().stream().mapToInt(row -> row.length + ENTRY_OVERHEAD_BYTES).sum())
+            (_, all) -> OVERHEAD_BYTES + all.vectors.bytes() + Integer.BYTES * all.size())
         .build();
 
     public Centroids load(IndexRows index, Field field) {
       byte[] stamp = index.rows().get(RowNames.ofField('s', field));
-      Centroids known = stamp == null ? new Centroids(new TreeMap<>()) : cache.getIfPresent(Bytes.of(stamp));
+      int dimensions = field.vector().dimensions();
+      Centroids known = stamp == null
+          ? new Centroids(dimensions, new TreeMap<>())
+          : cache.getIfPresent(Bytes.of(stamp));
       if (known != null) {
         return known;
       }
-      Centroids read = new Centroids(new TreeMap<>());
+      NavigableMap<Integer, byte[]> byCell = new TreeMap<>();
       byte[] prefix = RowNames.ofField('c', field);
       try (ElementWalk walk = index.rows().walk(prefix, RowNames.end(prefix))) {
         while (walk.next()) {
-          read.byCell.put(ByteBuffer.wrap(walk.name()).getInt(prefix.length), walk.value());
+          byCell.put(ByteBuffer.wrap(walk.name()).getInt(prefix.length), walk.value());
         }
       }
+      Centroids read = new Centroids(dimensions, byCell);
       cache.put(Bytes.of(requireNonNull(stamp)), read);
       return read;
     }
 
     /** Sets a cell's centroid, or removes it if that is null. */
     Centroids change(IndexRows index, Field field, int cell, @Nullable Quantized centroid) {
-      Centroids changed = new Centroids(new TreeMap<>(load(index, field).byCell));
+      NavigableMap<Integer, byte[]> byCell = load(index, field).byCell(other -> other != cell);
       if (centroid == null) {
-        changed.byCell.remove(cell);
         index.rows().delete(RowNames.ofCell('c', field, cell));
       } else {
-        changed.byCell.put(cell, centroid.stored());
+        byCell.put(cell, centroid.stored());
         index.rows().put(RowNames.ofCell('c', field, cell), centroid.stored());
       }
       byte[] old = index.rows().get(RowNames.ofField('s', field));
@@ -82,6 +125,7 @@ public record Centroids(NavigableMap<Integer, byte[]> byCell) {
       byte[] stamp = new byte[2 * Long.BYTES];
       ThreadLocalRandom.current().nextBytes(stamp);
       index.rows().put(RowNames.ofField('s', field), stamp);
+      Centroids changed = new Centroids(field.vector().dimensions(), byCell);
       cache.put(Bytes.of(stamp), changed);
       return changed;
     }

@@ -1,6 +1,5 @@
 package io.pika.node.search.index;
 
-import io.pika.node.search.schema.VectorSpec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -61,15 +60,9 @@ public final class Quantized {
     return stored;
   }
 
-  /** Orders stored vectors as their distances from this one do. */
-  public float rank(byte[] other, VectorSpec.Metric metric) {
-    float product = VectorUtil.dotProduct(padded, other) * scale * scaleOf(other);
-    return metric == VectorSpec.Metric.IP
-        ? -product
-        : ByteBuffer.wrap(other).getFloat(other.length - Float.BYTES) - 2 * product;
-  }
-
+  /** Orders stored vectors as their Euclidean distances from this one do. */
   float rank(byte[] other) {
-    return rank(other, VectorSpec.Metric.L2);
+    float product = VectorUtil.dotProduct(padded, other) * scale * scaleOf(other);
+    return ByteBuffer.wrap(other).getFloat(other.length - Float.BYTES) - 2 * product;
   }
 }

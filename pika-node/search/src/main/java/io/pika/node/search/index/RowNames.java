@@ -12,6 +12,8 @@ public final class RowNames {
   /** Longer terms share postings, which is harmless because a posting only nominates a document. */
   private static final int MAX_TERM_BYTES = 96;
   private static final int FIELD_PREFIX_BYTES = 2;
+  /** The first byte of the rows of a cell's vectors. */
+  static final char MEMBER = 'q';
 
   private RowNames() {}
 
@@ -41,7 +43,7 @@ public final class RowNames {
   }
 
   public static byte[] members(Field field, int cell) {
-    return ofCell('q', field, cell);
+    return ofCell(MEMBER, field, cell);
   }
 
   public static byte[] termsFrom(Field field, String prefix) {
@@ -64,7 +66,7 @@ public final class RowNames {
     int from = switch (name[0]) {
       case 'd' -> 1;
       case 'v' -> FIELD_PREFIX_BYTES;
-      case 'q' -> FIELD_PREFIX_BYTES + Integer.BYTES;
+      case MEMBER -> FIELD_PREFIX_BYTES + Integer.BYTES;
       case 'n' -> FIELD_PREFIX_BYTES + Long.BYTES;
       default -> {
         int end = FIELD_PREFIX_BYTES;

@@ -35,7 +35,16 @@ public final class SlotIndexer implements DocumentIndexer {
       .maximumWeight(Runtime.getRuntime().maxMemory() / 64)
       .<Bytes, Catalog>weigher((bytes, _) -> PARSED_FACTOR * bytes.size()).build();
   private final Centroids.Loader centroids = new Centroids.Loader();
+  private final CellCache cells;
   private final LongAdder updates = new LongAdder();
+
+  public SlotIndexer(CellCache cells) {
+    this.cells = cells;
+  }
+
+  public CellCache cells() {
+    return cells;
+  }
 
   public Centroids.Loader centroids() {
     return centroids;

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
  * Maintains the approximate index of a vector field: an inverted file that needs no training. A vector joins the cell with the nearest
@@ -33,24 +33,25 @@ record VectorCells(IndexRows index, Field field, Centroids.Loader centroids) {
 
   void add(Bytes key, Quantized vector) {
     Centroids all = centroids.load(index, field);
-    if (all.byCell().isEmpty()) {
+    if (all.size() == 0) {
       all = centroids.change(index, field, 0, vector);
     }
-    index.slot().work(all.byCell().size() / 8);
+    index.slot().work(all.size() / 8);
     int cell = all.nearest(vector);
-    place(key, vector, cell);
+    // Reading the size can miss the caches, and the rollback of a cell's row would empty the index's cached cells.
     Size size = grow(cell, 1);
-    if (size.vectors > Math.max(Math.clamp(all.byCell().size() / 2, MIN_LIMIT, MAX_LIMIT),
+    place(key, vector, cell);
+    if (size.vectors > Math.max(Math.clamp(all.size() / 2, MIN_LIMIT, MAX_LIMIT),
         size.afterSplit * 3 / 2)) {
-      split(cell, all.byCell().lastKey() + 1);
+      split(cell, all.lastCell() + 1);
     }
   }
 
   void remove(Bytes key) {
     int cell = new RowReader(requireNonNull(index.rows().get(location(key)))).integer();
     index.rows().delete(location(key));
-    index.rows().delete(member(key, cell));
     grow(cell, -1);
+    leave(key, cell);
   }
 
   private byte[] location(Bytes key) {
@@ -62,8 +63,12 @@ record VectorCells(IndexRows index, Field field, Centroids.Loader centroids) {
   }
 
   private void place(Bytes key, Quantized vector, int cell) {
-    index.rows().put(member(key, cell), vector.stored());
+    CellCache.write(index, field, cell, () -> index.rows().put(member(key, cell), vector.stored()));
     index.rows().put(location(key), new RowWriter().number(cell).toArray());
+  }
+
+  private void leave(Bytes key, int cell) {
+    CellCache.write(index, field, cell, () -> index.rows().delete(member(key, cell)));
   }
 
   private Size size(int cell) {
@@ -105,16 +110,15 @@ record VectorCells(IndexRows index, Field field, Centroids.Loader centroids) {
     List<Quantized> halves = twoMeans(List.copyOf(members.values()));
     centroids.change(index, field, cell, halves.getFirst());
     Centroids all = centroids.change(index, field, newCell, halves.getLast());
-    Centroids near = new Centroids(new TreeMap<>());
-    Stream
-        .concat(Stream.of(cell, newCell),
-            all.nearestFirst(Quantized.mean(halves), VectorSpec.Metric.L2).stream().limit(NEIGHBORS))
-        .forEach(each -> near.byCell().put(each, all.byCell().get(each)));
+    int[] around = all.nearestFirst(new VectorBlock.Probe(Quantized.mean(halves), VectorSpec.Metric.L2));
+    Centroids near = all
+        .only(IntStream.concat(IntStream.of(cell, newCell), IntStream.of(around).limit(NEIGHBORS))
+            .boxed().collect(Collectors.toSet()));
     Map<Integer, Integer> arrivals = new TreeMap<>(Map.of(newCell, 0));
     members.forEach((key, vector) -> {
       int target = near.nearest(vector);
       if (target != cell) {
-        index.rows().delete(member(key, cell));
+        leave(key, cell);
         place(key, vector, target);
         arrivals.merge(target, 1, Integer::sum);
       }

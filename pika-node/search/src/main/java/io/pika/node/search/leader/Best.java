@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the first items of an order, within a budget. */
 final class Best<T> {
@@ -33,6 +34,12 @@ final class Best<T> {
     }
     budget.hold(bytes.applyAsLong(item));
     worstFirst.add(item);
+  }
+
+  /** The item that another must precede to be kept; null while there is room. */
+  @Nullable
+  T last() {
+    return worstFirst.size() == capacity ? worstFirst.peek() : null;
   }
 
   long offered() {

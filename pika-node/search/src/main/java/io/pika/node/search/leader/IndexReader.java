@@ -3,6 +3,8 @@ package io.pika.node.search.leader;
 import io.pika.core.bytes.Bytes;
 import io.pika.node.engine.scan.RangeExecutor;
 import io.pika.node.engine.task.RangeTask;
+import io.pika.node.search.index.CellCache;
+import io.pika.node.search.index.CellPage;
 import io.pika.node.search.index.Centroids;
 import io.pika.node.search.index.DocumentRow;
 import io.pika.node.search.index.IndexRows;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -96,8 +99,38 @@ final class IndexReader {
     return target.run(slot, (_, keys) -> work.apply(target.rows(keys)));
   }
 
-  Centroids centroids(Field field) {
-    return locked(index -> target.indexer.centroids().load(index, field));
+  /** The approximate index of a field, for one query. */
+  record Cells(Field field, Centroids centroids, CellCache.Cells cached) {}
+
+  Cells cells(Field field) {
+    return locked(index -> new Cells(field, target.indexer.centroids().load(index, field),
+        target.indexer.cells().open(index, target.id, target.task.epoch())));
+  }
+
+  /** Cached rows count as read, so that the cost of a query does not depend on the cache. */
+  void scanCell(Cells cells, int cell, Consumer<CellPage> visitor) {
+    CellCache.Source source = pages -> readCell(cells.field, cell, pages);
+    Consumer<CellPage> counting = page -> {
+      budget().read(page.vectors().size());
+      visitor.accept(page);
+    };
+    if (hasOrphans()) {
+      // These pages lack the orphaned keys, so they are not what the cell's rows say.
+      source.read(counting);
+    } else {
+      cells.cached.scan(cells.field, cell, source, counting);
+    }
+  }
+
+  private void readCell(Field field, int cell, Consumer<CellPage> visitor) {
+    byte[] prefix = RowNames.members(field, cell);
+    for (byte[] next = prefix; next != null;) {
+      byte[] from = next;
+      Page<byte[]> page = locked(index -> readPage(index, index.rows().walk(from, RowNames.end(prefix)),
+          CellPage.maxRows(field), (_, _, value) -> value));
+      visitor.accept(new CellPage(field, page.items));
+      next = page.nextName();
+    }
   }
 
   long scan(byte[] prefix, long limit, BiConsumer<Bytes, byte[]> visitor) {

@@ -1,9 +1,11 @@
 package io.pika.node.search.leader;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.node.search.index.CellPage;
 import io.pika.node.search.index.IndexRows;
 import io.pika.node.search.index.Quantized;
 import io.pika.node.search.index.RowNames;
+import io.pika.node.search.index.VectorBlock;
 import io.pika.node.search.query.Hit;
 import io.pika.node.search.query.VectorQuery;
 import io.pika.node.search.schema.VectorSpec;
@@ -63,14 +65,37 @@ final class VectorScan {
         || rows >= documents) {
       all(best::offer);
     } else {
-      Quantized vector = Quantized.of(query.vector());
-      List<Integer> cells = reader.centroids(query.field()).nearestFirst(vector, spec.metric());
-      for (int i = 0; i < cells.size() && best.offered() < rows; i++) {
-        reader.scan(RowNames.members(query.field(), cells.get(i)), Long.MAX_VALUE,
-            (key, stored) -> best.offer(new Neighbor(key, vector.rank(stored, spec.metric()))));
-      }
+      scanCells(rows, best);
     }
     // A split of a cell can move a vector ahead of the scan.
     return best.finish().stream().map(Neighbor::key).distinct().toList();
+  }
+
+  /** Offers the vectors of the nearest cells, until it has seen so many rows. */
+  private void scanCells(double rows, Best<Neighbor> best) {
+    VectorBlock.Probe probe = new VectorBlock.Probe(Quantized.of(query.vector()), spec.metric());
+    IndexReader.Cells cells = reader.cells(query.field());
+    int[] order = cells.centroids().nearestFirst(probe);
+    long[] seen = {0};
+    for (int i = 0; i < order.length && seen[0] < rows; i++) {
+      reader.scanCell(cells, order[i], page -> {
+        offer(page, probe, best);
+        seen[0] += page.vectors().size();
+      });
+    }
+  }
+
+  /** A hot path. It allocates only for a vector that is among the best so far. */
+  private static void offer(CellPage page, VectorBlock.Probe probe, Best<Neighbor> best) {
+    VectorBlock vectors = page.vectors();
+    int size = vectors.size();
+    Neighbor last = best.last();
+    for (int row = 0; row < size; row++) {
+      double rank = probe.rank(vectors, row);
+      if (last == null || Double.compare(rank, last.distance) <= 0) {
+        best.offer(new Neighbor(page.key(row), rank));
+        last = best.last();
+      }
+    }
   }
 }
