@@ -8,6 +8,7 @@ import io.pika.testkit.process.Member;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
+import io.pika.testkit.wire.RespValue;
 import io.pika.tests.Sizes;
 import io.pika.tests.Soak;
 import java.io.IOException;
@@ -76,6 +77,38 @@ class SearchIT {
     }
     run(TestCluster.path("acme/db0") + "/restore", Map.of("at", before));
     writeAndCheck("acme/db0");
+  }
+
+  /** With so many documents the search is approximate, and its cells are cached. */
+  @Test
+  void cachedVectorsFollowWritesReadsOfThePastAndRestores() throws IOException {
+    cluster.createTenant("vectors", "shared");
+    cluster.createTable("vectors/db0", Map.of("slots", 1));
+    String before;
+    try (RespConnection client = cluster.connect("vectors/db0")) {
+      client.call("FT.CREATE i SCHEMA v VECTOR HNSW 6 TYPE INT8 DIM 2 DISTANCE_METRIC L2".split(" ", -1));
+      client.call("EVAL", "for x = 1, 50 do for y = 1, 50 do"
+          + " redis.call('HSET', x .. ':' .. y, 'v', string.char(2 * x, 2 * y)) end end", "0");
+      assertThat(nearest(client)).isEqualTo("33:33");
+      cluster.suspendAndTrim("vectors/db0");
+      before = Instant.now().toString();
+      assertThat(nearest(client)).isEqualTo("33:33");
+      client.call("RENAME", "33:33", "renamed");
+      assertThat(nearest(client)).isEqualTo("renamed");
+      assertThat(client.call("PKASOF", before)).isEqualTo(RespValue.OK);
+      assertThat(nearest(client)).isEqualTo("33:33");
+      assertThat(client.call("PKASOF", "now")).isEqualTo(RespValue.OK);
+      assertThat(nearest(client)).isEqualTo("renamed");
+    }
+    run(TestCluster.path("vectors/db0") + "/restore", Map.of("at", before));
+    try (RespConnection client = cluster.connect("vectors/db0")) {
+      assertThat(nearest(client)).isEqualTo("33:33");
+    }
+  }
+
+  private static String nearest(RespConnection client) throws IOException {
+    return client.call("FT.SEARCH", "i", "*=>[KNN 1 @v $q]", "NOCONTENT", "PARAMS", "2", "q", "BB").items()
+        .getLast().text();
   }
 
   @Test
