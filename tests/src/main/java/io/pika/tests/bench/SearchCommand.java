@@ -1,11 +1,14 @@
 package io.pika.tests.bench;
 
+import io.pika.tests.bench.server.Builds;
 import io.pika.tests.bench.server.Deployment;
 import io.pika.tests.bench.server.Workplace;
 import io.pika.tests.bench.serverless.SearchCases;
 import io.pika.tests.bench.serverless.TenantCluster;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -14,6 +17,8 @@ final class SearchCommand extends RoundsCommand {
   @Option(names = "--vectors", paramLabel = "N", split = ",", defaultValue = "10000,100000", description = "Sizes of the index. Default: ${DEFAULT-VALUE}.") private List<Integer> sizes = List
       .of();
   @Option(names = "--on", paramLabel = "DEPLOYMENT", defaultValue = "dedicated", description = "dedicated, shared or standalone. Default: ${DEFAULT-VALUE}.") private Deployment deployment = Deployment.DEDICATED;
+  @Option(names = "--baseline", paramLabel = "BUILD", description = "Also measure this git revision or built checkout.") private String baseline = "";
+  @Option(names = "--no-json", description = "Measure only vectors.") private boolean withoutJson;
 
   SearchCommand(Surroundings surroundings) {
     super(surroundings);
@@ -22,12 +27,20 @@ final class SearchCommand extends RoundsCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     check(sizes.stream().allMatch(size -> size > 0 && size % 100 == 0), "--vectors must be multiples of 100");
+    Optional<Path> build = baseline.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Builds(surroundings.root()).obtain(baseline));
     begin();
     try (Workplace workplace = Workplace.in(surroundings.root())) {
-      SearchCases cases = new SearchCases(
-          TenantCluster.start("pika", surroundings.root(), deployment, workplace), this::table);
+      TenantCluster cluster = TenantCluster.start("pika", surroundings.root(), deployment, workplace);
+      Optional<TenantCluster> old = build.isEmpty()
+          ? Optional.empty()
+          : Optional.of(TenantCluster.start("baseline", build.get(), deployment, workplace));
+      SearchCases cases = new SearchCases(cluster, old, this::table);
       cases.prepare();
-      cases.json();
+      if (!withoutJson) {
+        cases.json();
+      }
       for (int size : sizes) {
         cases.vectors(size);
       }
