@@ -61,8 +61,9 @@ final class TableWideCommands implements MeterBinder {
   }
 
   Dispatcher.KeyCommands withSearch(Dispatcher.KeyCommands others, Router router, TableUsers users) {
-    return new SearchRouter(new SearchCommands(parts.clock(), parts.random()), router, users, pools.searches,
-        rowsRead, memory, others);
+    SearchCommands commands = new SearchCommands(parts.clock(), parts.timer(), parts.random(),
+        () -> parts.topology().config().featureLevel());
+    return new SearchRouter(commands, router, users, pools.searches, rowsRead, memory, others);
   }
 
   @Override

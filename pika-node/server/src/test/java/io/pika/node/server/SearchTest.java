@@ -92,14 +92,15 @@ class SearchTest {
   void aLargeSearchOnASharedNodeWaitsForMemoryAndGivesItBack() throws Exception {
     Transcript.check(client, BOOKS);
     for (int i = 0; i < 16; i++) {
-      client.call("HSET", "b:big" + i, "tags", "big", "blob", "x".repeat(128 << 10));
+      client.call("HSET", "b:big" + i, "tags", "big", "blob", i + "x".repeat(128 << 10));
     }
     node.executor().isolateWhile(() -> true);
     TenantMemory memory = node.server.memory();
     memory.limitBytes(10 << 20);
     FutureTask<Boolean> large = new FutureTask<>(() -> {
-      Transcript.check(client, "FT.AGGREGATE i @tags:{big} LOAD 1 @blob GROUPBY 1 @tags REDUCE COUNT 0 AS n"
-          + " --> (1 (tags big n 16))");
+      Transcript.check(client,
+          "FT.AGGREGATE i @tags:{big} LOAD 1 @blob GROUPBY 1 @tags REDUCE COUNT_DISTINCT 1 @blob AS n"
+              + " --> (1 (tags big n 16))");
       return true;
     });
 

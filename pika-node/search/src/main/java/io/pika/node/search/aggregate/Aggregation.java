@@ -1,5 +1,6 @@
 package io.pika.node.search.aggregate;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.node.search.query.Hit;
 import io.pika.node.search.query.ParsedSearch;
 import io.pika.node.search.query.Query;
@@ -10,6 +11,7 @@ import io.pika.node.search.query.Retrieval.Column;
 import io.pika.node.search.query.Retrieval.Detail;
 import io.pika.node.search.query.SearchBudget;
 import io.pika.node.search.query.Values;
+import io.pika.node.search.schema.Analyzer;
 import io.pika.node.search.schema.Field;
 import io.pika.node.search.schema.Schema;
 import io.pika.node.search.schema.Syntax;
@@ -21,30 +23,37 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** A parsed FT.AGGREGATE. A field of the schema that a step uses is loaded without LOAD. */
+/** A parsed FT.AGGREGATE. A field of the schema that a step uses is loaded without LOAD, and is then case-folded if it is sortable. */
 public final class Aggregation implements ParsedSearch {
   private static final String KEY = "__key";
   private static final String SCORE = "__score";
+  /** Starts the name of a property that keeps a folded field's own value until a later LOAD. */
+  private static final String UNFOLDED = "\0";
   private static final int MAX_STEPS = 64;
   private static final int DEFAULT_SORTED_ROWS = 10;
 
   private final Schema schema;
   private final List<Column> columns = new ArrayList<>();
   private final Set<Detail> details = EnumSet.noneOf(Detail.class);
-  private final List<UnaryOperator<List<ResultRow>>> steps = new ArrayList<>();
+  private final List<Step> steps = new ArrayList<>();
   /** The properties that rows have at the step that is being parsed. */
   private final Set<String> known = new HashSet<>();
   /** Properties that must turn out to be distances, which the query names. */
   private final Set<String> unresolved = new TreeSet<>();
+  /** The sortable fields that a step uses before any LOAD of them. */
+  private final Set<String> folded = new TreeSet<>();
+  /** Those of them that a later LOAD names. */
+  private final Set<String> reloaded = new TreeSet<>();
+  private final Set<String> numeric = new HashSet<>();
   private final Retrieval retrieval;
+  private @Nullable CursorOptions cursor;
   private boolean isGrouped;
-  /** The steps up to the last one that changes the total. */
-  private int countedSteps;
   /** The step that cuts a SORTBY without MAX, which a later LIMIT replaces; -1 if there is none. */
   private int defaultLimitStep = -1;
 
@@ -65,6 +74,13 @@ public final class Aggregation implements ParsedSearch {
     columns.addAll(0, query.distances().stream().map(name -> new Column(name, name)).toList());
     this.retrieval = new Retrieval(query, options, null, "", Values.Direction.ASC, Integer.MAX_VALUE, columns,
         details);
+    numeric.addAll(query.distances());
+    for (Column column : columns) {
+      Field field = schema.field(column.source());
+      if (field != null && field.type() == Field.Type.NUMERIC) {
+        numeric.add(column.name());
+      }
+    }
   }
 
   private void takeStep(Args args, QueryOptions options) {
@@ -73,6 +89,7 @@ public final class Aggregation implements ParsedSearch {
       case "LOAD" -> takeLoad(args);
       case "GROUPBY" -> takeGroup(args);
       case "SORTBY" -> takeSort(args);
+      case "WITHCURSOR" -> cursor = CursorOptions.take(args);
       case "ADDSCORES" -> {
         details.add(Detail.SCORES);
         known.add(SCORE);
@@ -82,18 +99,18 @@ public final class Aggregation implements ParsedSearch {
         Expression expression = ExpressionParser.parse(source, this::use);
         String name = args.takeIf("AS") ? args.takeText() : source;
         known.add(name);
-        steps.add(rows -> rows.stream().map(row -> row.with(name, expression.of(row))).toList());
+        steps.add(new Step.Apply(row -> row.with(name, expression.of(row))));
       }
       case "FILTER" -> {
         Expression condition = ExpressionParser.parse(args.takeText(), this::use);
-        steps.add(rows -> rows.stream().filter(row -> Values.isTrue(condition.of(row))).toList());
-        countedSteps = steps.size();
+        steps.add(new Step.Filter(row -> Values.isTrue(condition.of(row))));
       }
       case "LIMIT" -> {
         if (defaultLimitStep >= 0) {
-          steps.set(defaultLimitStep, rows -> rows);
+          steps.remove(defaultLimitStep);
+          defaultLimitStep = -1;
         }
-        addLimit(ParsedSearch.takeCount(args), ParsedSearch.takeCount(args));
+        steps.add(new Step.Limit(ParsedSearch.takeCount(args), ParsedSearch.takeCount(args)));
       }
       default -> options.take(word, args);
     }
@@ -108,6 +125,10 @@ public final class Aggregation implements ParsedSearch {
         unresolved.add(name);
       } else {
         columns.add(new Column(name, name));
+        if (schema.field(name) instanceof Field field && field.isNormalized()
+            && !details.contains(Detail.WHOLE_DOCUMENT)) {
+          folded.add(name);
+        }
       }
     }
     return name;
@@ -119,22 +140,30 @@ public final class Aggregation implements ParsedSearch {
     }
     if (args.takeIf("*")) {
       details.add(Detail.WHOLE_DOCUMENT);
+      folded.forEach(this::reload);
       return;
     }
-    Column.takeAll(Syntax.counted(args), Retrieval::withoutAt).stream()
-        .filter(column -> known.add(column.name())).forEach(columns::add);
+    for (Column column : Column.takeAll(Syntax.counted(args), Retrieval::withoutAt)) {
+      if (known.add(column.name())) {
+        columns.add(column);
+      } else if (folded.contains(column.name()) && column.source().equals(column.name())) {
+        reload(column.name());
+      }
+    }
   }
 
-  private void addLimit(int offset, int count) {
-    steps.add(rows -> rows.stream().skip(offset).limit(count).toList());
+  private void reload(String name) {
+    if (reloaded.add(name)) {
+      steps.add(new Step.Apply(row -> row.rename(UNFOLDED + name, name)));
+    }
   }
 
   private void takeSort(Args args) {
     Comparator<ResultRow> order = takeOrder(Syntax.counted(args), this::use);
-    steps.add(rows -> rows.stream().sorted(order).toList());
+    steps.add(new Step.Sort(order));
     int max = args.takeIf("MAX") ? ParsedSearch.takeCount(args) : 0;
     defaultLimitStep = max == 0 ? steps.size() : -1;
-    addLimit(0, max == 0 ? DEFAULT_SORTED_ROWS : max);
+    steps.add(new Step.Limit(0, max == 0 ? DEFAULT_SORTED_ROWS : max));
     args.takeIf("WITHCOUNT");
   }
 
@@ -157,8 +186,7 @@ public final class Aggregation implements ParsedSearch {
     isGrouped = true;
     known.retainAll(by);
     reducers.forEach(reducer -> known.add(reducer.name()));
-    steps.add(new Grouping(by, reducers)::apply);
-    countedSteps = steps.size();
+    steps.add(new Grouping(by, reducers));
   }
 
   @Override
@@ -166,41 +194,53 @@ public final class Aggregation implements ParsedSearch {
     return retrieval;
   }
 
-  @Override
-  public Reply reply(long matches, List<Hit> hits, SearchBudget budget) {
-    Set<String> numeric = new HashSet<>(retrieval.query().distances());
-    for (Column column : columns) {
-      Field field = schema.field(column.source());
-      if (field != null && field.type() == Field.Type.NUMERIC) {
-        numeric.add(column.name());
-      }
-    }
-    List<ResultRow> rows = hits.stream().map(hit -> toRow(hit, numeric, budget)).toList();
-    int total = rows.size();
-    for (int i = 0; i < steps.size(); i++) {
-      budget.spend(rows.size());
-      rows = steps.get(i).apply(rows);
-      total = i < countedSteps ? rows.size() : total;
-    }
-    List<Reply> results = rows.stream().map(ResultRow::reply).toList();
-    return new Reply.ByProtocol(
-        Reply.array(Stream.concat(Stream.of(Reply.of(total)), results.stream()).toList()),
-        ParsedSearch.asMap(total,
-            results.stream().map(each -> List.of(Reply.simple("extra_attributes"), each)).toList()));
+  /** Empty without WITHCURSOR. */
+  public Optional<CursorOptions> cursor() {
+    return Optional.ofNullable(cursor);
   }
 
-  /** Moves the hit's fields into the row. */
-  private ResultRow toRow(Hit hit, Set<String> numeric, SearchBudget budget) {
-    ResultRow row = new ResultRow(budget);
+  /** Empty if the leaders cannot condense their documents. The nearest neighbors, for example, are known only after the merge. */
+  public Optional<PartialAggregation> partial(SearchBudget budget) {
+    return retrieval.query().knn() == null
+        ? PartialAggregation.of(steps, hit -> toRow(hit, budget), budget)
+        : Optional.empty();
+  }
+
+  /** Runs all steps. The hits are in the retrieval's order, and their memory passes to the rows. */
+  public AggregateResult run(List<Hit> hits, SearchBudget budget) {
+    List<ResultRow> rows = new ArrayList<>();
+    for (Hit hit : hits) {
+      budget.hold(-hit.bytes() - hit.fieldBytes());
+      rows.add(toRow(hit, budget));
+      hit.fields().clear();
+    }
+    return AggregateResult.of(steps, rows, rows.size(), budget);
+  }
+
+  @Override
+  public Reply reply(long matches, List<Hit> hits, SearchBudget budget) {
+    return run(hits, budget).reply();
+  }
+
+  private ResultRow toRow(Hit hit, SearchBudget budget) {
+    ResultRow row = new ResultRow(new Rank(-hit.score(), hit.key()), budget);
     if (details.contains(Detail.SCORES)) {
       row.with(SCORE, hit.score());
     }
-    budget.hold(-hit.fieldBytes());
-    hit.fields().forEach((name, value) -> row.with(name.utf8(),
-        numeric.contains(name.utf8()) && !Double.isNaN(Values.number(value))
-            ? (Object) Values.number(value)
-            : value));
-    hit.fields().clear();
+    hit.fields().forEach((name, value) -> put(row, name.utf8(), value));
     return row;
+  }
+
+  private void put(ResultRow row, String name, Bytes value) {
+    if (reloaded.contains(name)) {
+      row.with(UNFOLDED + name, value);
+    }
+    if (folded.contains(name)) {
+      row.budget().spend(value.size());
+      row.with(name, Bytes.of(Analyzer.foldFully(value.utf8())));
+    } else {
+      double number = numeric.contains(name) ? Values.number(value) : Double.NaN;
+      row.with(name, Double.isNaN(number) ? value : number);
+    }
   }
 }

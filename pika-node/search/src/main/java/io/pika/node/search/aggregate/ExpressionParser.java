@@ -119,6 +119,9 @@ final class ExpressionParser {
 
   private List<Expression> arguments() {
     List<Expression> arguments = new ArrayList<>();
+    if (in.take(")")) {
+      return arguments;
+    }
     do {
       arguments.add(binary(0));
     } while (in.take(","));

@@ -1,6 +1,7 @@
 package io.pika.node.search.aggregate;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.node.geo.GeoPoint;
 import io.pika.node.search.query.SearchBudget;
 import io.pika.node.search.query.Values;
 import io.pika.node.search.schema.Analyzer;
@@ -13,17 +14,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
+import org.jspecify.annotations.Nullable;
 
 /** The functions of expressions. Times are Unix seconds in UTC. */
 final class Functions {
   private static final long DAY = 86_400;
   private static final long MAX_DAYS = 3_000_000;
+  private static final String ISO_TIME = "%FT%TZ";
   private static final int MAX_TEXT = 1 << 20;
   private static final int MAX_PARTS = 1024;
 
   private enum Name {
     ABS, CEIL, FLOOR, SQRT, LOG, LOG2, EXP, MINUTE, HOUR, DAY, MONTH, YEAR, DAYOFWEEK, DAYOFMONTH, DAYOFYEAR,
-    MONTHOFYEAR,
+    MONTHOFYEAR, TIMEFMT, PARSETIME, GEODISTANCE,
     EXISTS, UPPER, LOWER, STRLEN, TO_NUMBER, TO_STR, STARTSWITH, CONTAINS, SUBSTR, CASE, SPLIT, FORMAT
   }
 
@@ -52,6 +56,9 @@ final class Functions {
       case DAYOFMONTH -> ofDate(first, LocalDate::getDayOfMonth);
       case DAYOFYEAR -> ofDate(first, date -> date.getDayOfYear() - 1);
       case MONTHOFYEAR -> ofDate(first, date -> date.getMonthValue() - 1);
+      case TIMEFMT -> row -> formatTime(Values.number(first.of(row)), textOr(args, 1, ISO_TIME, row));
+      case PARSETIME -> row -> TimeParser.parse(first.text(row), args.get(1).text(row), row.budget());
+      case GEODISTANCE -> row -> distance(args, row);
       case EXISTS -> Expression.test(row -> first.of(row) != null);
       case UPPER ->
         row -> first.of(row) instanceof Bytes text ? Bytes.of(text.utf8().toUpperCase(Locale.ROOT)) : null;
@@ -64,19 +71,43 @@ final class Functions {
       case SUBSTR -> row -> substring(Bytes.of(first.text(row)), (int) args.get(1).number(row),
           (int) args.get(2).number(row));
       case CASE -> row -> args.get(Values.isTrue(first.of(row)) ? 1 : 2).of(row);
-      case SPLIT -> row -> split(first.text(row), args.size() > 1 ? args.get(1).text(row) : ",");
+      case SPLIT -> row -> split(first.text(row), textOr(args, 1, ",", row), textOr(args, 2, " ", row));
       case FORMAT -> row -> format(args, row);
     };
   }
 
   private static boolean takes(Name name, int count) {
     return switch (name) {
-      case STARTSWITH, CONTAINS -> count == 2;
+      case STARTSWITH, CONTAINS, PARSETIME -> count == 2;
       case SUBSTR, CASE -> count == 3;
-      case SPLIT -> count <= 2;
-      case FORMAT -> true;
+      case TIMEFMT -> count == 1 || count == 2;
+      case SPLIT -> count >= 1 && count <= 3;
+      case GEODISTANCE -> count >= 2 && count <= 4;
+      case FORMAT -> count >= 1;
       default -> count == 1;
     };
+  }
+
+  private static String textOr(List<Expression> args, int index, String absent, ResultRow row) {
+    return index < args.size() ? args.get(index).text(row) : absent;
+  }
+
+  private static @Nullable Bytes formatTime(double time, String pattern) {
+    return Math.abs(time) < MAX_DAYS * DAY ? TimeFormat.format((long) time, pattern) : null;
+  }
+
+  /** In meters, to the centimeter. Each point is a text or two numbers; NaN if one is neither. */
+  private static double distance(List<Expression> args, ResultRow row) {
+    double[] degrees = args.stream().flatMapToDouble(argument -> {
+      Object value = argument.of(row);
+      return value instanceof Bytes text
+          ? Arrays.stream(text.utf8().strip().split("[, ]+", 2)).map(Bytes::of).mapToDouble(Values::number)
+          : DoubleStream.of(Values.number(value));
+    }).toArray();
+    return degrees.length == 4
+        ? Math.rint(100 * new GeoPoint(degrees[0], degrees[1]).metersTo(new GeoPoint(degrees[2], degrees[3])))
+            / 100
+        : Double.NaN;
   }
 
   private static Expression numeric(Expression argument, DoubleUnaryOperator function) {
@@ -109,18 +140,30 @@ final class Functions {
         Math.clamp(length < 0 ? text.size() + length : from + length, from, text.size())));
   }
 
-  private static List<Bytes> split(String text, String separators) {
-    Syntax.checkLimit(separators.length(), MAX_PARTS, "separators");
+  private static List<Bytes> split(String text, String separators, String stripped) {
+    Syntax.checkLimit(Math.max(separators.length(), stripped.length()), MAX_PARTS, "separators");
     List<Bytes> parts = new ArrayList<>();
     for (int from = 0, at = 0; at <= text.length(); at++) {
       if (at == text.length() || separators.indexOf(text.charAt(at)) >= 0) {
-        parts.add(Bytes.of(text.substring(from, at).strip()));
+        parts.add(Bytes.of(strip(text.substring(from, at), stripped)));
         Syntax.checkLimit(parts.size(), MAX_PARTS, "parts of a split text");
         from = at + 1;
       }
     }
     parts.removeIf(Bytes.EMPTY::equals);
     return parts;
+  }
+
+  private static String strip(String text, String stripped) {
+    int from = 0;
+    int to = text.length();
+    while (from < to && stripped.indexOf(text.charAt(from)) >= 0) {
+      from++;
+    }
+    while (from < to && stripped.indexOf(text.charAt(to - 1)) >= 0) {
+      to--;
+    }
+    return text.substring(from, to);
   }
 
   private static Bytes format(List<Expression> args, ResultRow row) {
@@ -130,7 +173,8 @@ final class Functions {
       if (pattern.charAt(at) != '%' || pattern.startsWith("%", ++at)) {
         out.append(pattern.charAt(at));
       } else if (pattern.startsWith("s", at) && next < args.size()) {
-        out.append(Values.bytes(args.get(next++).of(row)).utf8());
+        Object value = args.get(next++).of(row);
+        out.append(value == null ? "(null)" : Values.bytes(value).utf8());
       } else {
         throw new RefusalException("ERR format takes only string placeholders, and an argument for each");
       }

@@ -28,29 +28,41 @@ final class IndexReport {
   static Reply of(Catalog.Index index, IndexState state, long keysToBackfill) {
     Schema schema = index.schema();
     IndexReport report = new IndexReport().text("index_name", index.name())
-        .put("index_options", texts(schema.options().stream()))
-        .put("index_definition",
-            new IndexReport().text("key_type", schema.keyType())
-                .put("prefixes", Values.reply(schema.prefixes()))
-                .put("default_score", Reply.doubleNumber(schema.score()))
-                .text("default_language", Analyzer.fold(schema.analyzer().language().name())).map())
+        .put("index_options",
+            texts(schema.options().stream().filter(option -> !option.equals(Schema.SKIP_INITIAL_SCAN))))
+        .put("index_definition", definition(schema))
         .put("attributes", Reply.array(schema.fields().stream().map(IndexReport::attribute).toList()))
         .put("num_docs", Reply.of(state.documents())).put("max_doc_id", Reply.of(state.documents()))
         .put("num_terms", Reply.ZERO)
         .put("num_records", Reply.of(state.records()));
     OF_MEMORY.forEach(name -> report.put(name, Reply.doubleNumber(0)));
     List<String> failure = state.lastFailure().isEmpty() ? List.of("N/A", "N/A") : state.lastFailure();
-    return report.put("hash_indexing_failures", Reply.of(state.failures()))
+    report.put("hash_indexing_failures", Reply.of(state.failures()))
         .put("indexing", Reply.of(Long.signum(keysToBackfill)))
         .put("percent_indexed",
             Reply.doubleNumber(
                 keysToBackfill == 0 ? 1 : (double) state.documents() / (state.documents() + keysToBackfill)))
-        .put("gc_stats", Reply.map()).put("cursor_stats", Reply.map())
-        .put("stopwords_list", texts(schema.analyzer().stopWords().stream().sorted()))
+        .put("gc_stats", Reply.map()).put("cursor_stats", Reply.map());
+    // Clients rebuild the definition from this reply and compare it with their own.
+    if (schema.hasOwnStopWords()) {
+      report.put("stopwords_list", texts(schema.analyzer().stopWords().stream().sorted()));
+    }
+    return report
         .put("Index Errors", new IndexReport().put("indexing failures", Reply.of(state.failures()))
             .text("last indexing error", failure.getFirst())
             .text("last indexing error key", failure.getLast()).map())
         .map();
+  }
+
+  private static Reply definition(Schema schema) {
+    IndexReport report = new IndexReport().text("key_type", schema.keyType())
+        .put("prefixes", Values.reply(schema.prefixes()))
+        .put("default_score", Reply.doubleNumber(schema.score()))
+        .text("default_language", Analyzer.fold(schema.analyzer().language().name()));
+    if (!schema.scoreField().isEmpty()) {
+      report.text("score_field", schema.scoreField());
+    }
+    return report.map();
   }
 
   private static Reply attribute(Field field) {
@@ -65,8 +77,15 @@ final class IndexReport {
       report.text("algorithm", vector.algorithm()).text("data_type", vector.encoding())
           .put("dim", Reply.of(vector.dimensions()))
           .text("distance_metric", vector.metric());
+      if (vector.algorithm() == VectorSpec.Algorithm.HNSW) {
+        report.put("M", Reply.of(vector.links())).put("ef_construction", Reply.of(vector.buildEffort()))
+            .put("ef_runtime", Reply.of(vector.effort()));
+      }
     }
-    Reply.Array flags = texts(field.options().stream().map(Field.Option::name));
+    boolean impliesUnf = field.has(Field.Option.SORTABLE) && !field.isNormalized();
+    Reply.Array flags = texts(Stream.of(Field.Option.values())
+        .filter(option -> field.has(option) || (option == Field.Option.UNF && impliesUnf))
+        .map(Field.Option::name));
     return new Reply.ByProtocol(
         Reply.array(Stream.concat(report.items.stream(), flags.items().stream()).toList()),
         report.put("flags", flags).map());

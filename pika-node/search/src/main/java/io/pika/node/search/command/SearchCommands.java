@@ -1,6 +1,11 @@
 package io.pika.node.search.command;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.memory.Charge;
+import io.pika.core.memory.Holder;
+import io.pika.core.model.FeatureLevel;
+import io.pika.node.search.aggregate.AggregateResult;
+import io.pika.node.search.aggregate.Aggregation;
 import io.pika.node.search.index.IndexState;
 import io.pika.node.search.leader.SearchStep;
 import io.pika.node.search.query.Hit;
@@ -8,12 +13,15 @@ import io.pika.node.search.query.ParsedSearch;
 import io.pika.node.search.query.Retrieval;
 import io.pika.node.search.query.Scoring;
 import io.pika.node.search.query.SearchBudget;
+import io.pika.node.search.query.Values;
 import io.pika.node.search.query.VectorQuery;
 import io.pika.node.search.schema.Catalog;
+import io.pika.node.search.schema.Field;
 import io.pika.node.search.schema.RowReader;
 import io.pika.node.search.schema.RowWriter;
 import io.pika.node.search.schema.Schema;
 import io.pika.node.search.schema.Syntax;
+import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.KeyAccess;
@@ -23,8 +31,13 @@ import io.pika.proxy.protocol.Request;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** Runs the FT commands of clients. Blocks; thread-safe. */
@@ -37,6 +50,8 @@ public final class SearchCommands {
   private static final String INDEX_EXISTS = "Index already exists";
 
   private final Catalogs catalogs;
+  private final Cursors cursors;
+  private final IntSupplier featureLevel;
 
   /**
    * The circumstances of one command.
@@ -44,14 +59,26 @@ public final class SearchCommands {
    * @param permits whether the user has an access to all keys with a prefix
    * @param rowsRead is told of the index rows that the leaders have read
    * @param holds is told how many bytes the merge of their results needs
+   * @param charges opens a charge to the user's tenant, for memory that outlasts the command
    */
   public record Caller(TableLeaders leaders, BiPredicate<Bytes, KeyAccess> permits, LongConsumer rowsRead,
-      LongConsumer holds) {
+      LongConsumer holds, Function<Holder, Charge> charges) {
     private Schema checked(Schema schema, KeyAccess access) {
       if (!schema.prefixes().stream().allMatch(prefix -> permits.test(prefix, access))) {
         throw new RefusalException("NOPERM this user has no permissions to access all keys of the index");
       }
       return schema;
+    }
+
+    /** For the steps whose results start with the number of rows read. */
+    private List<RowReader> ask(Request step) {
+      List<RowReader> results = leaders.ask(step);
+      results.forEach(in -> rowsRead.accept(in.number()));
+      return results;
+    }
+
+    private Cursors.Owner owner(Catalog.Index index) {
+      return new Cursors.Owner(leaders.table(), index.id());
     }
 
     private Catalog.Index index(Catalog catalog, String name, String ifAbsent) {
@@ -61,8 +88,11 @@ public final class SearchCommands {
     }
   }
 
-  public SearchCommands(InstantSource clock, RandomGenerator random) {
+  public SearchCommands(InstantSource clock, PeerTimer timer, RandomGenerator random,
+      IntSupplier featureLevel) {
     this.catalogs = new Catalogs(clock, random);
+    this.cursors = new Cursors(timer, random);
+    this.featureLevel = featureLevel;
   }
 
   public Reply run(Request request, Caller caller) {
@@ -71,6 +101,8 @@ public final class SearchCommands {
       case FT_SEARCH, FT_AGGREGATE ->
         catalogs.read(caller.leaders, catalog -> search(catalog, request, caller));
       case FT_INFO -> catalogs.read(caller.leaders, catalog -> describe(catalog, request, caller));
+      case FT_TAGVALS -> catalogs.read(caller.leaders, catalog -> tags(catalog, request, caller));
+      case FT_CURSOR -> cursor(new Args(request, 1), caller);
       case FT__LIST -> Reply.set(
           catalogs.fetch(caller.leaders).indexes().stream().map(index -> Reply.bulk(index.name())).toList());
       case FT_DROPINDEX -> drop(new Args(request, 1), caller);
@@ -85,7 +117,7 @@ public final class SearchCommands {
     return new RowWriter().number(catalog.version()).number(index.id());
   }
 
-  private static Reply search(Catalog catalog, Request request, Caller caller) {
+  private Reply search(Catalog catalog, Request request, Caller caller) {
     String name = new Args(request, 1).takeText();
     Catalog.Index index = caller.index(catalog, name, "ERR " + name + ": no such index");
     ParsedSearch search = SearchStep.parse(request, index.schema());
@@ -94,17 +126,36 @@ public final class SearchCommands {
     List<byte[]> command = List.of(request.args());
     Scoring scoring = Scoring.NONE;
     if (retrieval.needsScoring()) {
-      for (RowReader in : caller.leaders
-          .ask(SearchStep.STATISTICS.request(naming(catalog, index), command))) {
-        caller.rowsRead.accept(in.number());
+      for (RowReader in : caller.ask(SearchStep.STATISTICS.request(naming(catalog, index), command))) {
         scoring = scoring.plus(Scoring.read(in));
       }
     }
+    RowWriter payload = scoring.write(naming(catalog, index));
+    Supplier<Matches> matches = () -> merge(caller.ask(SearchStep.RETRIEVE.request(payload, command)),
+        retrieval, budget);
+    if (!(search instanceof Aggregation aggregation)) {
+      Matches found = matches.get();
+      return search.reply(found.total, found.hits, budget);
+    }
+    AggregateResult result = aggregation.partial(budget).filter(_ -> leadersKnowAllSteps()).map(partial -> {
+      caller.ask(SearchStep.AGGREGATE.request(payload, command)).forEach(partial::merge);
+      return partial.finish();
+    }).orElseGet(() -> aggregation.run(matches.get().hits, budget));
+    return aggregation.cursor()
+        .map(options -> cursors.open(caller.owner(index), result, options, caller.charges))
+        .orElseGet(result::reply);
+  }
+
+  private boolean leadersKnowAllSteps() {
+    return featureLevel.getAsInt() >= FeatureLevel.LARGE_TABLES;
+  }
+
+  private record Matches(long total, List<Hit> hits) {}
+
+  private static Matches merge(List<RowReader> results, Retrieval retrieval, SearchBudget budget) {
     long total = 0;
     List<Hit> hits = new ArrayList<>();
-    for (RowReader in : caller.leaders
-        .ask(SearchStep.RETRIEVE.request(scoring.write(naming(catalog, index)), command))) {
-      caller.rowsRead.accept(in.number());
+    for (RowReader in : results) {
       total += in.number();
       for (Hit hit : in.list(Hit::read)) {
         budget.hold(hit.bytes() + hit.fieldBytes());
@@ -116,7 +167,47 @@ public final class SearchCommands {
       hits = hits.stream().sorted(Hit.NEAREST_FIRST).limit((long) knn.bound()).toList();
       total = hits.size();
     }
-    return search.reply(total, hits.stream().sorted(retrieval.order()).toList(), budget);
+    return new Matches(total, hits.stream().sorted(retrieval.order()).toList());
+  }
+
+  private Reply cursor(Args args, Caller caller) {
+    String action = args.takeUpper();
+    if (!action.equals("READ") && !action.equals("DEL")) {
+      throw Syntax.unsupported("subcommand", action);
+    }
+    Cursors.Owner owner = caller
+        .owner(caller.index(catalogs.fetch(caller.leaders), args.takeText(), UNKNOWN_INDEX));
+    long id = args.takeLong(Reply.error("ERR Bad cursor ID"));
+    int count = action.equals("READ") && args.takeIf("COUNT") ? ParsedSearch.takeCount(args) : 0;
+    args.expectEnd();
+    if (action.equals("READ")) {
+      return cursors.read(owner, id, count);
+    }
+    cursors.delete(owner, id);
+    return Reply.OK;
+  }
+
+  private Reply tags(Catalog catalog, Request request, Caller caller) {
+    if (!leadersKnowAllSteps()) {
+      throw new RefusalException("ERR 'ft.tagvals' needs feature level " + FeatureLevel.LARGE_TABLES
+          + "; upgrade all nodes and run 'pika upgrade finalize'");
+    }
+    Args args = new Args(request, 1);
+    Catalog.Index index = caller.index(catalog, args.takeText(), UNKNOWN_INDEX);
+    Field field = index.schema().field(args.takeText());
+    if (field == null || field.type() != Field.Type.TAG) {
+      throw new RefusalException(field == null ? "ERR No such field" : "ERR Not a tag field");
+    }
+    SearchBudget budget = new SearchBudget(SearchBudget.MAX_MILLIS,
+        bytes -> caller.holds.accept(HIT_COPIES * bytes));
+    Set<Bytes> tags = new TreeSet<>();
+    for (RowReader in : caller
+        .ask(SearchStep.TAGS.request(naming(catalog, index).text(field.name()), List.of()))) {
+      for (Bytes tag : in.list(_ -> Bytes.of(in.bytes()))) {
+        budget.hold(tags.add(tag) ? (long) Hit.OVERHEAD_BYTES + tag.size() : 0);
+      }
+    }
+    return Reply.set(tags.stream().map(Values::reply).toList());
   }
 
   private static Reply describe(Catalog catalog, Request request, Caller caller) {

@@ -2,6 +2,8 @@ package io.pika.node.search.leader;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.node.hash.MurmurHash64;
+import io.pika.node.search.aggregate.Aggregation;
+import io.pika.node.search.aggregate.PartialAggregation;
 import io.pika.node.search.index.IndexRows;
 import io.pika.node.search.index.IndexState;
 import io.pika.node.search.index.RowNames;
@@ -11,16 +13,19 @@ import io.pika.node.search.query.Retrieval;
 import io.pika.node.search.query.Scoring;
 import io.pika.node.search.query.SearchBudget;
 import io.pika.node.search.query.VectorQuery;
+import io.pika.node.search.schema.Field;
 import io.pika.node.search.schema.RowWriter;
 import io.pika.node.search.schema.Schema;
 import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.collection.DocumentIndexer;
+import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -112,6 +117,36 @@ record RangeSearch(IndexReader.Target target) {
     }
     return new RowWriter().number(budget.rowsRead()).number(best.offered() - first.size() + hits.size())
         .list(hits, (out, hit) -> hit.write(out));
+  }
+
+  RowWriter aggregate(Request command, Scoring scoring, LongConsumer holds) {
+    Schema schema = schema();
+    Aggregation aggregation = new Aggregation(new Args(command, 2), schema);
+    Retrieval retrieval = aggregation.retrieval();
+    SearchBudget budget = retrieval.options().newBudget(bytes -> holds.accept(HIT_COPIES * bytes));
+    PartialAggregation partial = aggregation.partial(budget).orElseThrow();
+    forEachSlot(budget, reader -> {
+      if (reader.state().documents() > 0) {
+        new SlotQuery(reader, schema, retrieval, scoring).runLoading(partial::add);
+      }
+    });
+    return partial.write(new RowWriter().number(budget.rowsRead()));
+  }
+
+  /** Reads the documents' rows, because postings shorten long tags and outlast expired keys. */
+  RowWriter tags(String name, LongConsumer holds) {
+    Field field = Objects.requireNonNull(schema().field(name));
+    SearchBudget budget = new SearchBudget(SearchBudget.MAX_MILLIS,
+        bytes -> holds.accept(HIT_COPIES * bytes));
+    Set<String> tags = new HashSet<>();
+    forEachSlot(budget, reader -> reader.allDocuments((_, row) -> {
+      for (String tag : field.has(Field.Option.NOINDEX) ? List.<String>of() : row.of(field).terms()) {
+        if (tags.add(tag)) {
+          budget.hold((long) Hit.OVERHEAD_BYTES + tag.length());
+        }
+      }
+    }));
+    return new RowWriter().number(budget.rowsRead()).list(tags, RowWriter::text);
   }
 
   RowWriter purge() {

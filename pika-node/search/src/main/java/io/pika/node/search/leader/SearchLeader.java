@@ -43,6 +43,8 @@ public record SearchLeader(RangeExecutor ranges, SlotIndexer indexer, IntUnaryOp
       case DESCRIBE -> Optional.of(search.get().describe());
       case STATISTICS -> Optional.of(search.get().statistics(command.get()));
       case RETRIEVE -> Optional.of(search.get().retrieve(command.get(), Scoring.read(in), holds));
+      case AGGREGATE -> Optional.of(search.get().aggregate(command.get(), Scoring.read(in), holds));
+      case TAGS -> Optional.of(search.get().tags(in.text(), holds));
       case PURGE -> {
         ranges.requireWrites();
         yield Optional.of(search.get().purge());

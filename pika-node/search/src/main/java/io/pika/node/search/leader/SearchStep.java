@@ -31,6 +31,10 @@ public enum SearchStep {
   STATISTICS,
   /** Returns the number of matches and the first hits. */
   RETRIEVE,
+  /** Returns the groups or the first rows of an aggregation. From feature level 4. */
+  AGGREGATE,
+  /** Returns the tags of a field, whose name is in the payload. From feature level 4. */
+  TAGS,
   /** Deletes the index's documents for a while, and returns whether some may be left. */
   PURGE;
 

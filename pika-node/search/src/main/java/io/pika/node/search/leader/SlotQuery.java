@@ -11,6 +11,7 @@ import io.pika.node.search.query.Hit;
 import io.pika.node.search.query.Retrieval;
 import io.pika.node.search.query.Scoring;
 import io.pika.node.search.query.VectorQuery;
+import io.pika.node.search.schema.Analyzer;
 import io.pika.node.search.schema.Field;
 import io.pika.node.search.schema.Schema;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ final class SlotQuery {
   /** Under a filter that has no short posting list, this many times more neighbors are tried before all matches are measured. */
   private static final int FILTERED = 16;
   private static final int MEASURED_AT_ONCE = 256;
+  private static final int LOADED_AT_ONCE = 256;
 
   private final IndexReader reader;
   private final Retrieval retrieval;
@@ -67,6 +69,23 @@ final class SlotQuery {
       });
     }
     measure(knn, pending, visitor);
+  }
+
+  /** The same with their content, of which it holds only a page. */
+  void runLoading(Consumer<Hit> visitor) {
+    if (!retrieval.hasContent()) {
+      run(visitor);
+      return;
+    }
+    List<Hit> pending = new ArrayList<>();
+    run(hit -> {
+      pending.add(hit);
+      if (pending.size() == LOADED_AT_ONCE) {
+        load(pending, visitor);
+        pending.clear();
+      }
+    });
+    load(pending, visitor);
   }
 
   private void scanRange(VectorQuery range) {
@@ -126,7 +145,11 @@ final class SlotQuery {
     if (sortField.type() == Field.Type.NUMERIC) {
       return row.of(sortField).numbers().stream().findFirst().orElse(null);
     }
-    return row.has(sortField) ? Bytes.of(row.of(sortField).sortKey()) : null;
+    if (!row.has(sortField)) {
+      return null;
+    }
+    String sortKey = row.of(sortField).sortKey();
+    return Bytes.of(sortField.isNormalized() ? Analyzer.foldFully(sortKey) : sortKey);
   }
 
   private Map<String, Double> rangeDistances(Bytes key) {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.pika.node.search.schema.Analyzer;
 import io.pika.node.search.schema.Field;
 import io.pika.node.search.schema.Syntax;
-import io.pika.proxy.protocol.Glob;
 import io.pika.proxy.protocol.RefusalException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -78,20 +77,19 @@ final class FieldParser {
       in.skip();
       String pattern = in.quoted();
       return wildcard(
-          fold.apply(pattern.startsWith("$") ? new String(parameter(pattern.substring(1)), UTF_8) : pattern)
-              .replaceAll("(?<!\\\\)\\[", "\\\\["));
+          fold.apply(pattern.startsWith("$") ? new String(parameter(pattern.substring(1)), UTF_8) : pattern));
     }
     boolean isSuffix = in.take("*");
     String text = fold.apply(orParameter(reader));
     boolean isPrefix = in.ahead(0) == '*' && in.take("*");
     if (isSuffix) {
-      return wildcard("*" + text.replaceAll("[*?\\[\\\\]", "\\\\$0") + (isPrefix ? "*" : ""));
+      return wildcard("*" + text.replaceAll("[*?\\\\]", "\\\\$0") + (isPrefix ? "*" : ""));
     }
     return isPrefix ? new Term.Prefix(text) : new Term.Word(text, null);
   }
 
   private static Term wildcard(String pattern) {
-    return new Term.Wildcard(new Glob(pattern.getBytes(UTF_8)));
+    return new Term.Wildcard(new WordPattern(pattern));
   }
 
   private Clause inBrackets(Field field) {

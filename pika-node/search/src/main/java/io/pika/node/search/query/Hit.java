@@ -33,21 +33,13 @@ public record Hit(Bytes key, double score, double distance, @Nullable Object sor
 
   public void write(RowWriter out) {
     out.bytes(key.array()).real(score).real(distance);
-    switch (sortValue) {
-      case Double number -> out.number(1).real(number);
-      case Bytes text -> out.number(2).bytes(text.array());
-      case null, default -> out.number(0);
-    }
+    Values.write(out, sortValue);
     out.list(fields.entrySet(),
         (_, field) -> out.bytes(field.getKey().array()).bytes(field.getValue().array()));
   }
 
   public static Hit read(RowReader in) {
-    Hit hit = new Hit(Bytes.of(in.bytes()), in.real(), in.real(), switch (in.integer()) {
-      case 1 -> in.real();
-      case 2 -> Bytes.of(in.bytes());
-      default -> null;
-    }, new LinkedHashMap<>(2));
+    Hit hit = new Hit(Bytes.of(in.bytes()), in.real(), in.real(), Values.read(in), new LinkedHashMap<>(2));
     for (int left = in.integer(); left > 0; left--) {
       hit.fields.put(Bytes.of(in.bytes()), Bytes.of(in.bytes()));
     }

@@ -12,16 +12,25 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * A recursive-descent parser for the operators and words of a query. In dialect 1, {@code |} binds more tightly than a space, and a field
  * or a negation extends over the words that follow it.
+ *
+ * <p>An unquoted stop word is left out, as if it had not been written. No other condition is: one that cannot match makes its intersection empty.
  */
 public final class QueryParser {
   private static final String SEPARATORS = "#'=+<>!^.,&`/?";
   private static final int MAX_WORDS = 1024;
   private static final int MAX_FUZZINESS = 3;
+  /** A number is one word, with its sign and its point. So the minus in {@code model-4} is no negation. */
+  private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?");
+  private static final Pattern NUMBER_OF_DIALECT_1 = Pattern.compile("-?\\d++(\\.\\d++)?([eE]-?\\d++)?");
+  /** Matches no document. Unlike {@link Clause#NONE}, it is never left out. */
+  private static final Clause UNSATISFIABLE = new Clause.Or(List.of(Clause.NONE));
 
   private final TextCursor in;
   private final QueryOptions options;
@@ -42,6 +51,9 @@ public final class QueryParser {
     Clause filter = next() < 0 ? Clause.NONE : union(options.textFields);
     VectorQuery knn = in.take("=>") ? fields.knn() : null;
     in.expectEnd();
+    if (knn != null && filter.equals(Clause.NONE)) {
+      filter = Clause.ALL;
+    }
     if (!options.filters.isEmpty()) {
       filter = new Clause.And(Stream.concat(Stream.of(filter), options.filters.stream()).toList(),
           Proximity.ANY);
@@ -51,11 +63,29 @@ public final class QueryParser {
 
   /** Skips the punctuation that only separates words. In dialect 1 that includes single quotes. */
   private int next() {
-    while (SEPARATORS.indexOf(in.peek()) >= 0 && !in.sees("=>")
+    while (SEPARATORS.indexOf(in.peek()) >= 0 && !in.sees("=>") && numberLength() == 0
         && (options.dialect() == 1 || !in.seesQuote())) {
       in.skip();
     }
     return in.peek();
+  }
+
+  /** Of the number at the cursor; 0 if there is none. */
+  private int numberLength() {
+    return in.lengthOf(options.dialect() == 1 ? NUMBER_OF_DIALECT_1 : NUMBER);
+  }
+
+  /** The letter is the one at the cursor. */
+  private boolean startsWord(int letter) {
+    return Analyzer.isWordPart(letter) || letter == '\\' || numberLength() > 0;
+  }
+
+  /** A number that has only word characters may be the start of a longer word. */
+  private String word() {
+    int length = numberLength();
+    return IntStream.range(0, length).map(in::ahead).allMatch(Analyzer::isWordPart)
+        ? in.word()
+        : in.takeCharacters(length);
   }
 
   private Clause union(List<Field> scope) {
@@ -69,6 +99,7 @@ public final class QueryParser {
     do {
       parts.add(part.get());
     } while (in.takeBefore("|", continues));
+    parts.removeIf(Clause.NONE::equals);
     return parts.size() == 1 ? parts.getFirst() : new Clause.Or(parts);
   }
 
@@ -87,17 +118,21 @@ public final class QueryParser {
 
   private Clause unary(List<Field> scope) {
     return in.nested(() -> {
-      if (next() == '-' && in.take("-")) {
+      if (next() == '-' && numberLength() == 0 && in.take("-")) {
         Clause inner = extended(() -> unary(scope));
         return inner.equals(Clause.NONE) ? inner : new Clause.Not(inner);
       }
-      return in.take("~") ? new Clause.Maybe(unary(scope)) : withAttributes(primary(scope));
+      if (in.take("~")) {
+        Clause inner = unary(scope);
+        return inner.equals(Clause.NONE) ? inner : new Clause.Maybe(inner);
+      }
+      return withAttributes(primary(scope));
     });
   }
 
   private Clause extended(Supplier<Clause> part) {
-    return options.dialect() == 1 && Analyzer.isWordPart(next())
-        ? allOf(part, Analyzer::isWordPart)
+    return options.dialect() == 1 && startsWord(next())
+        ? allOf(part, this::startsWord)
         : part.get();
   }
 
@@ -115,7 +150,7 @@ public final class QueryParser {
         default -> fields.setRangeAttribute(clause, attribute.getKey(), value);
       }
     }
-    return weight == 1 ? clause : new Clause.Weighted(clause, weight);
+    return weight == 1 || clause.equals(Clause.NONE) ? clause : new Clause.Weighted(clause, weight);
   }
 
   private static Clause withProximity(Clause clause, UnaryOperator<Proximity> change) {
@@ -137,22 +172,44 @@ public final class QueryParser {
       return fields.missing();
     }
     if (in.seesQuote()) {
-      String phrase = in.quoted();
-      return intersection((phrase.isEmpty() ? List.of("") : options.analyzer.words(phrase)).stream()
-          .map(word -> text(scope, new Term.Word(word, null))).toList(), Proximity.PHRASE);
+      return quotation(scope);
     }
-    if (in.peek() == '*' && !Analyzer.isWordPart(in.ahead(1)) && "$\\".indexOf(in.ahead(1)) < 0) {
+    if (in.peek() == '*' && !startsSuffix(in.ahead(1))) {
       in.skip();
       return Clause.ALL;
     }
-    Term term = in.peek() == '%' ? fuzzy() : fields.term(in::word, Analyzer::fold);
+    boolean isParameter = in.peek() == '$';
+    Term term = in.peek() == '%'
+        ? fuzzy()
+        : fields.term(() -> in.seesQuote() ? TextCursor.unescape(in.quoted()) : word(), Analyzer::fold);
     if (term instanceof Term.Word(String word, _)) {
-      return options.analyzer.stopWords().contains(word)
+      return options.analyzer.stopWords().contains(word) && !isParameter
           ? Clause.NONE
           : text(scope,
               options.isVerbatim ? term : new Term.Word(word, options.analyzer.stemmer().apply(word)));
     }
     return text(scope, term);
+  }
+
+  /** Whether this letter may follow the star of a suffix. */
+  private boolean startsSuffix(int letter) {
+    return Analyzer.isWordPart(letter) || (options.dialect() == 1 ? "$\\" : "$\\\"'").indexOf(letter) >= 0;
+  }
+
+  /** A phrase, or a quoted prefix. Stop words are not indexed, so a phrase that has one matches nothing. */
+  private Clause quotation(List<Field> scope) {
+    String phrase = in.quoted();
+    if (options.dialect() > 1 && in.ahead(0) == '*' && in.take("*")) {
+      return text(scope, new Term.Prefix(Analyzer.fold(TextCursor.unescape(phrase))));
+    }
+    List<Clause> parts = new ArrayList<>();
+    for (String word : phrase.isEmpty() ? List.of("") : Analyzer.split(phrase)) {
+      // Dialect 1 skips the stop words that follow the first two words.
+      if (options.dialect() > 1 || parts.size() < 2 || !options.analyzer.stopWords().contains(word)) {
+        parts.add(text(scope, new Term.Word(word, null)));
+      }
+    }
+    return parts.isEmpty() ? UNSATISFIABLE : intersection(parts, Proximity.PHRASE);
   }
 
   private Clause ofField() {
@@ -167,7 +224,9 @@ public final class QueryParser {
     in.expect(":");
     List<Field> scope = names.stream().map(name -> options.field(name, Field.Type.TEXT))
         .filter(options.textFields::contains).toList();
-    return extended(() -> anyOf(() -> unary(scope), Analyzer::isWordPart));
+    Clause condition = extended(() -> anyOf(() -> unary(scope), this::startsWord));
+    // Redis ignores a field that is given only stop words, so a filter for the owner Will would find everybody's documents.
+    return condition.equals(Clause.NONE) ? UNSATISFIABLE : condition;
   }
 
   private Term fuzzy() {
@@ -175,7 +234,7 @@ public final class QueryParser {
     while (distance < MAX_FUZZINESS && in.take("%")) {
       distance++;
     }
-    String word = fields.orParameter(in::word);
+    String word = fields.orParameter(this::word);
     in.expect("%".repeat(distance));
     return new Term.Fuzzy(Analyzer.fold(word), distance);
   }

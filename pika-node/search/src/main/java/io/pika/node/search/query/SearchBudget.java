@@ -7,7 +7,7 @@ import java.util.function.LongConsumer;
 /** Bounds the time and memory of one search on one node, and counts what it reads. For one thread. */
 public final class SearchBudget {
   public static final long MAX_MILLIS = 20_000;
-  private static final long MAX_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 8L << 20,
+  public static final long MAX_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 8L << 20,
       48L << 20);
   private static final int STEPS_PER_CHECK = 4096;
 

@@ -1,8 +1,5 @@
 package io.pika.node.search.query;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.pika.proxy.protocol.Glob;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,31 +24,33 @@ public sealed interface Term {
   }
 
   /** Suffixes, infixes and {@code w'...'}. */
-  record Wildcard(Glob glob) implements Term {
+  record Wildcard(WordPattern pattern) implements Term {
     @Override
     public boolean matches(String word, SearchBudget budget) {
-      return glob.matches(word.getBytes(UTF_8), budget::spend);
+      return pattern.matches(word, budget);
     }
   }
 
-  /** Words within a Levenshtein distance. */
+  /** Words within a Levenshtein distance, in code points. */
   record Fuzzy(String text, int distance) implements Term {
     @Override
     public boolean matches(String word, SearchBudget budget) {
-      if (Math.abs(word.length() - text.length()) > distance) {
+      if (Math
+          .abs(word.codePointCount(0, word.length()) - text.codePointCount(0, text.length())) > distance) {
         return false;
       }
-      int[] row = IntStream.rangeClosed(0, word.length()).toArray();
-      for (int i = 0; i < text.length(); i++) {
+      int[] letters = word.codePoints().toArray();
+      int[] row = IntStream.rangeClosed(0, letters.length).toArray();
+      for (int wanted : text.codePoints().toArray()) {
         budget.spend(row.length);
         int diagonal = row[0]++;
         for (int j = 1; j < row.length; j++) {
-          int replaced = diagonal + (text.charAt(i) == word.charAt(j - 1) ? 0 : 1);
+          int replaced = diagonal + (wanted == letters[j - 1] ? 0 : 1);
           diagonal = row[j];
           row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
         }
       }
-      return row[word.length()] <= distance;
+      return row[letters.length] <= distance;
     }
   }
 }

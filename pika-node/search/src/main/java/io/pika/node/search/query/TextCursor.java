@@ -5,6 +5,8 @@ import io.pika.node.search.schema.Syntax;
 import io.pika.proxy.protocol.RefusalException;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A position in a query or an expression. It bounds the length and the nesting for both parsers. */
 public final class TextCursor {
@@ -81,6 +83,17 @@ public final class TextCursor {
       at += ahead(0) == '\\' ? 2 : 1;
     }
     return text.substring(from, at);
+  }
+
+  /** The length of the pattern's match at the cursor; 0 if there is none. */
+  int lengthOf(Pattern pattern) {
+    Matcher matcher = pattern.matcher(text).region(at, text.length());
+    return matcher.lookingAt() ? matcher.end() - at : 0;
+  }
+
+  String takeCharacters(int count) {
+    at += count;
+    return text.substring(at - count, at);
   }
 
   public String word() {

@@ -1,11 +1,14 @@
 package io.pika.node.search.query;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.node.search.schema.RowReader;
+import io.pika.node.search.schema.RowWriter;
 import io.pika.node.search.schema.Syntax;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.Reply;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The values of results: a Double, Bytes, a list of values, or null. */
@@ -63,6 +66,24 @@ public final class Values {
     return Hit.OVERHEAD_BYTES / 2 + (value instanceof List<?> items
         ? items.stream().mapToLong(Values::heapBytes).sum()
         : value instanceof Bytes text ? text.size() : 0);
+  }
+
+  public static void write(RowWriter out, @Nullable Object value) {
+    switch (value) {
+      case Double number -> out.number(1).real(number);
+      case Bytes text -> out.number(2).bytes(text.array());
+      case List<?> items -> out.number(3).list(items, Values::write);
+      case null, default -> out.number(0);
+    }
+  }
+
+  public static @Nullable Object read(RowReader in) {
+    return switch (in.integer()) {
+      case 1 -> in.real();
+      case 2 -> Bytes.of(in.bytes());
+      case 3 -> in.list(_ -> Objects.requireNonNull(read(in)));
+      default -> null;
+    };
   }
 
   public static Reply reply(@Nullable Object value) {

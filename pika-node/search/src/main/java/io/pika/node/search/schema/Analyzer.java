@@ -37,8 +37,27 @@ public record Analyzer(Language language, Set<String> stopWords) {
     return text.toLowerCase(Locale.ROOT);
   }
 
-  /** Without stop words. A backslash makes the next character part of the word. */
+  /** Unicode's full case folding, which also equates ß with ss and both forms of sigma. Redis applies it to sortable values. */
+  public static String foldFully(String text) {
+    if (text.chars().allMatch(letter -> letter < 128)) {
+      return fold(text);
+    }
+    StringBuilder folded = new StringBuilder(text.length());
+    // One at a time, because the lower case of a sigma depends on its neighbors. The dotless i must not become an i.
+    text.codePoints().mapToObj(Character::toString).forEach(
+        letter -> folded.append(letter.equals("ı") ? letter : fold(fold(letter).toUpperCase(Locale.ROOT))));
+    return folded.toString();
+  }
+
+  /** Without stop words. */
   public List<String> words(String text) {
+    List<String> words = split(text);
+    words.removeIf(stopWords::contains);
+    return words;
+  }
+
+  /** With stop words. A backslash makes the next character part of the word. */
+  public static List<String> split(String text) {
     List<String> words = new ArrayList<>();
     StringBuilder word = new StringBuilder();
     for (int at = 0; at <= text.length(); at++) {
@@ -53,7 +72,6 @@ public record Analyzer(Language language, Set<String> stopWords) {
         word.setLength(0);
       }
     }
-    words.removeIf(stopWords::contains);
     return words;
   }
 

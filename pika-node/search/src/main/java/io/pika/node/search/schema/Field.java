@@ -75,6 +75,12 @@ public record Field(int number, String identifier, String name, @Nullable JsonPa
     return options.contains(option);
   }
 
+  /** Whether it is sortable, and its values are case-folded for that. Redis implies UNF where this is false. */
+  public boolean isNormalized() {
+    return has(Option.SORTABLE) && !has(Option.UNF) && !has(Option.CASESENSITIVE) && type != Type.NUMERIC
+        && path == null;
+  }
+
   public VectorSpec vector() {
     return requireNonNull(vectorSpec);
   }

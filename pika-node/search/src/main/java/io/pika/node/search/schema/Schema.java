@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parsed definition of an index.
  *
- * @param words the arguments of FT.CREATE after the name, and those of each FT.ALTER; this is what is stored
+ * @param words the arguments of FT.CREATE after the name, and those of each FT.ALTER; this is what is stored. It lacks the options
+ *     that have no effect, which nodes of 0.3.0 could not parse.
+ * @param hasOwnStopWords whether the definition has STOPWORDS
  * @param scoreField empty if all documents have the default score
  */
 public record Schema(List<Bytes> words, KeyType keyType, List<Bytes> prefixes, Analyzer analyzer,
-    double score, String scoreField,
+    boolean hasOwnStopWords, double score, String scoreField,
     List<String> options, List<Field> fields) {
   public static final String SKIP_INITIAL_SCAN = "SKIPINITIALSCAN";
   private static final int MAX_FIELDS = 255;
@@ -36,6 +38,8 @@ public record Schema(List<Bytes> words, KeyType keyType, List<Bytes> prefixes, A
     KeyType keyType = KeyType.HASH;
     List<Bytes> prefixes = List.of();
     Analyzer analyzer = Analyzer.DEFAULT;
+    boolean hasOwnStopWords = false;
+    List<Bytes> stored = new ArrayList<>(words);
     double score = 1;
     String scoreField = "";
     List<String> options = new ArrayList<>();
@@ -48,16 +52,19 @@ public record Schema(List<Bytes> words, KeyType keyType, List<Bytes> prefixes, A
         case "LANGUAGE" -> analyzer = analyzer.in(args.takeText());
         case "SCORE" -> score = args.takeDouble();
         case "SCORE_FIELD" -> scoreField = args.takeText();
-        case "STOPWORDS" ->
+        case "STOPWORDS" -> {
+          hasOwnStopWords = true;
           analyzer = new Analyzer(analyzer.language(), Syntax.rest(Syntax.counted(args)).stream()
               .map(each -> Analyzer.fold(each.utf8())).collect(Collectors.toUnmodifiableSet()));
+        }
+        // They shrink Redis's postings. Ours have no positions or frequencies anyway.
+        case "NOOFFSETS", "NOFREQS", "NOFIELDS" -> stored.remove(stored.size() - args.remaining() - 1);
         case SKIP_INITIAL_SCAN, "MAXTEXTFIELDS", "NOHL" -> options.add(option);
         default -> throw Syntax.unsupported("index option", word);
       }
     }
-    return new Schema(words, keyType, prefixes.isEmpty() ? List.of(Bytes.EMPTY) : prefixes, analyzer, score,
-        scoreField, options,
-        parseFields(args, keyType));
+    return new Schema(stored, keyType, prefixes.isEmpty() ? List.of(Bytes.EMPTY) : prefixes, analyzer,
+        hasOwnStopWords, score, scoreField, options, parseFields(args, keyType));
   }
 
   private static List<Field> parseFields(Args args, KeyType keyType) {

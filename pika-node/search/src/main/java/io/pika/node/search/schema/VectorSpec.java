@@ -13,9 +13,14 @@ import tools.jackson.databind.JsonNode;
  * The attributes of a vector field. Vectors are indexed as 32-bit floats, and with length 1 for the cosine metric.
  *
  * @param effort EF_RUNTIME: how much of an approximate index a query reads
+ * @param links M, which only FT.INFO shows
+ * @param buildEffort EF_CONSTRUCTION, which only FT.INFO shows
  */
-public record VectorSpec(Algorithm algorithm, Encoding encoding, int dimensions, Metric metric, int effort) {
+public record VectorSpec(Algorithm algorithm, Encoding encoding, int dimensions, Metric metric, int effort,
+    long links, long buildEffort) {
   public static final int DEFAULT_EFFORT = 10;
+  private static final int DEFAULT_LINKS = 16;
+  private static final int DEFAULT_BUILD_EFFORT = 200;
   private static final int MAX_DIMENSIONS = 8192;
 
   /** HNSW selects the approximate index, which is an inverted file. */
@@ -45,6 +50,8 @@ public record VectorSpec(Algorithm algorithm, Encoding encoding, int dimensions,
     Metric metric = null;
     long dimensions = 0;
     long effort = DEFAULT_EFFORT;
+    long links = DEFAULT_LINKS;
+    long buildEffort = DEFAULT_BUILD_EFFORT;
     for (Args args = Syntax.counted(field); args.hasNext();) {
       String name = args.takeUpper();
       switch (name) {
@@ -54,14 +61,16 @@ public record VectorSpec(Algorithm algorithm, Encoding encoding, int dimensions,
             Reply.error("ERR DIM must be from 1 to " + MAX_DIMENSIONS));
         case "EF_RUNTIME" -> effort = args.takeLong(1, Integer.MAX_VALUE, Reply.NOT_AN_INTEGER);
         // They size Redis's structures in memory, and clients send them by default.
-        case "M", "EF_CONSTRUCTION", "EPSILON", "INITIAL_CAP", "BLOCK_SIZE" -> args.takeDouble();
+        case "M" -> links = (long) args.takeDouble();
+        case "EF_CONSTRUCTION" -> buildEffort = (long) args.takeDouble();
+        case "EPSILON", "INITIAL_CAP", "BLOCK_SIZE" -> args.takeDouble();
         default -> throw Syntax.unsupported("vector attribute", name);
       }
     }
     if (encoding == null || metric == null || dimensions == 0) {
       throw new RefusalException("ERR a vector field needs TYPE, DIM and DISTANCE_METRIC");
     }
-    return new VectorSpec(algorithm, encoding, (int) dimensions, metric, (int) effort);
+    return new VectorSpec(algorithm, encoding, (int) dimensions, metric, (int) effort, links, buildEffort);
   }
 
   public float[] fromBlob(byte[] blob) {

@@ -259,6 +259,7 @@ public final class Dispatcher {
       return Next.GO_ON;
     }
     boolean overSlots = Router.isBarrier(command) || command == Command.INFO
+        || Transactions.searches(session, command)
         || Router.isOverSeveralSlots(connection.table(), request);
     boolean alone = BARRIERS.contains(command) || SUBSCRIBING.contains(command) || command == Command.WAIT
         || command == Command.WAITAOF || command == Command.PKCOST || command == Command.PKCHANGES
@@ -344,7 +345,8 @@ public final class Dispatcher {
   private @Nullable Next awaitTurn(ClientConnection connection, Request request, Command command) {
     Table table = connection.table();
     boolean usesKeys = command.scope() != Scope.SESSION || command == Command.WATCH || command == Command.MOVE
-        || (command == Command.EXEC && Transactions.runsInSlot(connection.session()));
+        || (command == Command.EXEC && Transactions.runsInSlot(connection.session()))
+        || Transactions.searches(connection.session(), command);
     if (connection.turn == null && table != null && usesKeys) {
       connection.turn = order.enter(connection, table, request);
     }

@@ -147,6 +147,10 @@ public final class PendingReply implements ReplySink {
     rowsRead += rows;
   }
 
+  long rowsRead() {
+    return rowsRead;
+  }
+
   void waive(ConnectionMeter meter) {
     meter.lastCost(lastUnitsOfBatch);
   }

@@ -50,6 +50,8 @@ public final class Transactions {
       .error("ERR a transaction cannot change tables; SELECT the table before MULTI");
   private static final Reply.Err WATCHED_ELSEWHERE = Reply
       .error("ERR the watched keys and the transaction are in different tables");
+  private static final Reply.Err WRITE_AFTER_SEARCH = Reply
+      .error("ERR a write cannot follow a search command in a transaction; put the searches last");
 
   /** Where transactions run. */
   public interface Routes {
@@ -92,6 +94,12 @@ public final class Transactions {
   static boolean runsInSlot(Session session) {
     TransactionQueue queue = session.queue();
     return queue != null && queue.runsInSlot();
+  }
+
+  /** Whether it is an EXEC that searches, and so must see the connection's earlier writes in all slots. */
+  static boolean searches(Session session, Command command) {
+    return command == Command.EXEC && session.queue() instanceof TransactionQueue queue
+        && queue.hasSearches();
   }
 
   /** Whether what follows in the connection must wait for the reply: it may depend on it. */
@@ -186,7 +194,11 @@ public final class Transactions {
     if (refusal != null) {
       return queue.fail(refusal);
     }
-    boolean onSession = row.scope() == Scope.SESSION;
+    boolean onSession = row.scope() == Scope.SESSION || TransactionQueue.isSearch(request);
+    // The search would run after the write, and see it.
+    if (queue.hasSearches() && !onSession && row.mayWrite()) {
+      return queue.fail(WRITE_AFTER_SEARCH);
+    }
     int slot = TransactionQueue.NO_SLOT;
     for (int position : onSession ? new int[0] : KeyFinder.keyPositions(request)) {
       int own = table.slotOf(request.arg(position));
@@ -198,10 +210,10 @@ public final class Transactions {
       }
       slot = own;
     }
-    if (row.scope() == Scope.TABLE && table.slots() > 1) {
+    if (!onSession && row.scope() == Scope.TABLE && table.slots() > 1) {
       queue.markCrossSlot();
       queue.markMayEscalate();
-    } else if (mayCrossSlots(connection, request)) {
+    } else if (!TransactionQueue.isSearch(request) && mayCrossSlots(connection, request)) {
       queue.markMayEscalate();
     }
     queue.settle(table);
@@ -218,7 +230,8 @@ public final class Transactions {
     boolean nested = (table.slots() == 1 || table.crossSlot() == CrossSlot.ATOMIC)
         && OneSlotTableCommands.SERVED.contains(command)
         && access.featureLevel() >= FeatureLevel.SERVERLESS;
-    if (row.scope() == Scope.TABLE && !nested || command == Command.AUTH || command == Command.HELLO
+    if (row.scope() == Scope.TABLE && !nested && !TransactionQueue.isSearch(request)
+        || command == Command.AUTH || command == Command.HELLO
         || OtherDatabase.isNamedBy(request)
         || request.subCommand() == SubCommand.CLIENT_REPLY || subscribes || Observers.starts(request)) {
       return Reply.error("ERR '" + row.redisName() + "' cannot run in a transaction");

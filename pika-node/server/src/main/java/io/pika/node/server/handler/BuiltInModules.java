@@ -17,16 +17,25 @@ public record BuiltInModules(Topology topology) {
       Map.entry("bf", 20_800),
       Map.entry("search", 21_000));
 
+  private static List<Map.Entry<String, Integer>> served(int featureLevel) {
+    return featureLevel >= FeatureLevel.SAFEGUARDS ? VERSIONS : List.of();
+  }
+
   private List<Map.Entry<String, Integer>> served() {
-    return topology.config().featureLevel() >= FeatureLevel.SAFEGUARDS ? VERSIONS : List.of();
+    return served(topology.config().featureLevel());
+  }
+
+  /** As MODULE LIST and HELLO show them. */
+  static Reply reply(int featureLevel) {
+    return Reply.array(served(featureLevel).stream()
+        .map(each -> Reply.map(Reply.bulk("name"), Reply.bulk(each.getKey()), Reply.bulk("ver"),
+            Reply.of(each.getValue())))
+        .toList());
   }
 
   /** MODULE LIST. */
   public void list(ClientConnection connection, Request request, PendingReply reply) {
-    reply.complete(Reply.array(served().stream()
-        .map(each -> Reply.map(Reply.bulk("name"), Reply.bulk(each.getKey()), Reply.bulk("ver"),
-            Reply.of(each.getValue())))
-        .toList()));
+    reply.complete(reply(topology.config().featureLevel()));
   }
 
   void info(int table, InfoSection lines) {

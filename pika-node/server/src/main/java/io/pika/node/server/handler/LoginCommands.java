@@ -464,7 +464,7 @@ public final class LoginCommands {
     fields.addAll(List.of(Reply.bulk("id"), Reply.of(connection.id())));
     fields.addAll(List.of(Reply.bulk("mode"), Reply.bulk("standalone")));
     fields.addAll(List.of(Reply.bulk("role"), Reply.bulk("master")));
-    fields.addAll(List.of(Reply.bulk("modules"), Reply.EMPTY_ARRAY));
+    fields.addAll(List.of(Reply.bulk("modules"), BuiltInModules.reply(access.featureLevel())));
     reply.complete(Reply.map(fields));
   }
 

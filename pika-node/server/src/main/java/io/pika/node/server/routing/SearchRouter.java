@@ -55,13 +55,14 @@ public record SearchRouter(SearchCommands commands, Router router, TableUsers us
     // The connection may close and release its buffer meanwhile.
     Request copy = Request.of(request.args());
     User user = users.of(connection.session());
+    int account = ClientMemory.accountOf(connection.session());
     // The merge cannot wait for memory: it has a worker, and the leaders' results have already arrived.
-    Charge charge = memory.open(ClientMemory.accountOf(connection.session()), Holder.NOT_EVICTABLE);
+    Charge charge = memory.open(account, Holder.NOT_EVICTABLE);
     var caller = new SearchCommands.Caller(new Leaders(router, table),
         (prefix, access) -> user == null || user.mayUseKeysWith(prefix, access, copy), rows -> {
           rowsRead.add(rows);
           reply.addRowsRead(rows);
-        }, bytes -> count(charge, bytes));
+        }, bytes -> count(charge, bytes), holder -> memory.open(account, holder));
     Runnable search = () -> {
       try {
         reply.complete(execute(copy, caller));

@@ -5,6 +5,8 @@ import io.pika.core.model.Partitioner;
 import io.pika.core.model.Table;
 import io.pika.node.command.script.UserScript;
 import io.pika.node.engine.task.Transaction;
+import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.Group;
 import io.pika.proxy.protocol.KeyFinder;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -39,6 +41,7 @@ public final class TransactionQueue {
   private boolean mayWrite;
   private boolean mayEscalate;
   private boolean hasScripts;
+  private boolean hasSearches;
 
   /** @param inSlot where its keys are; {@link #NO_SLOT}: it has none */
   public Reply add(Request request, boolean onSession, int inSlot, boolean mayChange) {
@@ -55,6 +58,7 @@ public final class TransactionQueue {
     }
     mayWrite |= mayChange;
     hasScripts |= UserScript.isScript(request);
+    hasSearches |= isSearch(request);
     byte[] copy = new byte[request.rawLength()];
     request.raw().readBytes(copy);
     commands.add(new Queued(copy, onSession, null));
@@ -167,6 +171,16 @@ public final class TransactionQueue {
 
   public boolean hasScripts() {
     return hasScripts;
+  }
+
+  /** Whether it is a search command that only reads. The session runs those, after the commands that have keys. */
+  public static boolean isSearch(Request request) {
+    return request.command() instanceof Command command && command.spec().group() == Group.SEARCHES
+        && !command.spec().mayWrite();
+  }
+
+  public boolean hasSearches() {
+    return hasSearches;
   }
 
   public boolean isFailed() { return failed; }

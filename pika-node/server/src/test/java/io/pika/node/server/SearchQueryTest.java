@@ -1,0 +1,259 @@
+package io.pika.node.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pika.core.bytes.Bytes;
+import io.pika.core.model.CrossSlot;
+import io.pika.core.model.Table;
+import io.pika.core.model.TableState;
+import io.pika.node.log.FsyncMode;
+import io.pika.node.search.schema.Schema;
+import io.pika.testkit.wire.RespConnection;
+import io.pika.testkit.wire.RespValue;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The words of queries, and the description of an index. */
+class SearchQueryTest {
+  private static final String WORDS = "fox red café will the model-4 5 3.14";
+
+  private ServedNode node;
+  private RespConnection client;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws IOException {
+    node = new ServedNode(directory, FsyncMode.NO).finalized();
+    node.put(new Table(0, "default", 4, TableState.READY, false, "", CrossSlot.ATOMIC,
+        ServedNode.table(0, "default", 4, "").ranges()), ServedNode.table(1, "one", 1, ""));
+    client = node.connect();
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    node.close();
+  }
+
+  @Test
+  void aConditionOfStopWordsIsNeverDropped() throws IOException {
+    Transcript.check(client, """
+        FT.CREATE i SCHEMA kind TAG owner TEXT v VECTOR FLAT 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2 --> OK
+        HSET ann kind note owner "ann smith" v A --> 3
+        HSET bob kind note owner "bob king of spain" v B --> 3
+        HSET will kind note owner will v C --> 3
+        FT.SEARCH i '@kind:{note} @owner:("will")' DIALECT 2 --> (0)
+        FT.SEARCH i '@kind:{note} @owner:("will")' DIALECT 1 --> (0)
+        FT.SEARCH i '@kind:{note} @owner:("will smith")' DIALECT 2 --> (0)
+        FT.SEARCH i '@kind:{note} @owner:("?!")' DIALECT 2 --> (0)
+        FT.SEARCH i '@kind:{note} "will"' DIALECT 2 --> (0)
+        FT.SEARCH i '@kind:{note} $p' PARAMS 2 p will DIALECT 2 --> (0)
+        FT.SEARCH i '@kind:{note} @owner:will' DIALECT 2 --> (0)
+        FT.SEARCH i '@kind:{note} @owner:(will|the)' DIALECT 2 --> (0)
+        FT.SEARCH i '(@owner:will)=>[KNN 1 @v $q]' PARAMS 2 q A DIALECT 2 --> (0)
+        FT.SEARCH i '@kind:{note} -@owner:("will")' LIMIT 0 0 DIALECT 2 --> (3)
+        FT.SEARCH i '"bob king of spain"' NOCONTENT DIALECT 1 --> (1 bob)
+        FT.SEARCH i '"bob king of spain"' NOCONTENT DIALECT 2 --> (0)
+        FT.SEARCH i '@owner:(the smith)' NOCONTENT DIALECT 2 --> (1 ann)
+        FT.SEARCH i 'smith (the|a) -the ~the the=>{$weight:2}' NOCONTENT DIALECT 2 --> (1 ann)
+        FT.SEARCH i '~the' DIALECT 2 --> (0)
+        FT.SEARCH i '(~the)=>[KNN 1 @v $q]' PARAMS 2 q A NOCONTENT DIALECT 2 --> (1 ann)
+        FT.CREATE all STOPWORDS 0 SCHEMA kind TAG owner TEXT --> OK
+        FT.SEARCH all '@kind:{note} @owner:("will")' NOCONTENT DIALECT 2 --> (1 will)
+        """);
+  }
+
+  @Test
+  void aNumberIsOneWordWithItsSignAndPoint() throws IOException {
+    Transcript.check(client, """
+        FT.CREATE i SCHEMA t TEXT --> OK
+        HSET a t "model-4 red" --> 1
+        HSET b t "model-5 blue 14 3" --> 1
+        HSET c t 'model \\-4 3\\.14 4x4' --> 1
+        FT.SEARCH i model-4 NOCONTENT DIALECT 2 --> (1 c)
+        FT.SEARCH i model-4 NOCONTENT DIALECT 1 --> (1 c)
+        FT.SEARCH i @t:model-5 NOCONTENT DIALECT 2 --> (0)
+        FT.SEARCH i '"model-4"' NOCONTENT DIALECT 2 --> (1 a)
+        FT.SEARCH i 'model 4' NOCONTENT DIALECT 2 --> (1 a)
+        FT.SEARCH i 'model -(4) -blue' NOCONTENT DIALECT 2 --> (1 c)
+        FT.SEARCH i 3.14 NOCONTENT DIALECT 2 --> (1 c)
+        FT.SEARCH i '3.1* %3.15% 4x4' NOCONTENT DIALECT 2 --> (1 c)
+        FT.SEARCH i '"bl"* *"ue" *"od"*' NOCONTENT DIALECT 2 --> (1 b)
+        """);
+  }
+
+  @Test
+  void patternsAndTyposCountCodePoints() throws IOException {
+    Transcript.check(client, """
+        FT.CREATE i SCHEMA t TEXT g TAG --> OK
+        HSET a t café g [é] --> 2
+        HSET b t cafe g e --> 2
+        HSET c t cafes g a*b --> 2
+        HSET d t caf😀 g axb --> 2
+        FT.SEARCH i "w'caf?'" NOCONTENT DIALECT 2 --> (3 a b d)
+        FT.SEARCH i "w'CAF??'" NOCONTENT DIALECT 2 --> (1 c)
+        FT.SEARCH i %cafx% NOCONTENT DIALECT 2 --> (3 a b d)
+        FT.SEARCH i "@g:{w'[?]'}" NOCONTENT DIALECT 2 --> (1 a)
+        FT.SEARCH i "@g:{w'$p'}" PARAMS 2 p 'a\\*?' NOCONTENT DIALECT 2 --> (1 c)
+        FT.SEARCH i '@g:{*$p}' PARAMS 2 p *b NOCONTENT DIALECT 2 --> (1 c)
+        """);
+  }
+
+  @Test
+  void randomPatternsEqualRegularExpressions() throws IOException {
+    Random random = new Random(1);
+    client.call("FT.CREATE", "i", "SCHEMA", "g", "TAG");
+    List<String> tags = IntStream.range(0, 60).mapToObj(_ -> joined(random, "a é 😀", "")).toList();
+    for (int i = 0; i < tags.size(); i++) {
+      client.call("HSET", "k" + i, "g", tags.get(i));
+    }
+    for (int i = 0; i < 300; i++) {
+      String pattern = joined(random, "a é 😀 ? * *", "");
+      assertThat(keys("@g:{w'" + pattern + "'}")).as(pattern).hasSize((int) tags.stream()
+          .filter(Pattern.compile(pattern.replace("?", ".").replace("*", ".*")).asMatchPredicate()).count());
+    }
+  }
+
+  @Test
+  void addingAConditionNeverAddsAResult() throws IOException {
+    Random random = new Random(1);
+    client.call("FT.CREATE", "i", "SCHEMA", "t", "TEXT", "u", "TEXT", "g", "TAG", "n", "NUMERIC");
+    for (int i = 0; i < 40; i++) {
+      client.call("HSET", "k" + i, "t", joined(random, WORDS, " "), "u", joined(random, WORDS, " "), "g",
+          pick(random, WORDS), "n", Integer.toString(i % 10));
+    }
+    int narrowed = 0;
+    for (int i = 0; i < 500; i++) {
+      String query = condition(random, 2);
+      String added = condition(random, 1);
+      List<String> before = keys(query);
+      List<String> after = keys("(" + query + ") (" + added + ")");
+      assertThat(after).as("%s and %s", query, added)
+          .containsExactlyInAnyOrderElementsOf(before.stream().filter(keys(added)::contains).toList());
+      narrowed += !after.isEmpty() && after.size() < before.size() ? 1 : 0;
+    }
+    assertThat(narrowed).isGreaterThan(50);
+  }
+
+  /** Never only a stop word without quotes or a field, which is no condition. */
+  private static String condition(Random random, int depth) {
+    String word = pick(random, WORDS);
+    return switch (random.nextInt(depth == 0 ? 8 : 12)) {
+      case 0 -> "@t:(" + word + ")";
+      case 1 -> "@t|u:(\"" + word + "\")";
+      case 2 -> "\"" + word + " " + pick(random, WORDS) + "\"";
+      case 3 -> "@u:(" + word + "|" + pick(random, WORDS) + ")";
+      case 4 -> "@g:{" + word + "}";
+      case 5 -> "@n:[" + random.nextInt(10) + " inf]";
+      case 6 -> word + " " + pick(random, "fox re* w'caf?' %rad% *ox");
+      case 7 -> "@t:($" + pick(random, "stop word") + ")";
+      case 8 -> "(" + condition(random, depth - 1) + ") (" + condition(random, depth - 1) + ")";
+      case 9 -> "(" + condition(random, depth - 1) + ") | (" + condition(random, depth - 1) + ")";
+      case 10 -> "~(" + condition(random, depth - 1) + ")";
+      default -> "-(" + condition(random, depth - 1) + ")";
+    };
+  }
+
+  private List<String> keys(String query) throws IOException {
+    RespValue reply = client.call("FT.SEARCH", "i", query, "NOCONTENT", "LIMIT", "0", "100", "PARAMS", "4",
+        "stop", "will", "word", "fox", "DIALECT", "2");
+    assertThat(reply.isError()).as("%s: %s", query, reply).isFalse();
+    return reply.items().stream().skip(1).map(RespValue::text).toList();
+  }
+
+  private static String pick(Random random, String choices) {
+    String[] all = choices.split(" ", -1);
+    return all[random.nextInt(all.length)];
+  }
+
+  private static String joined(Random random, String choices, String separator) {
+    return IntStream.rangeClosed(0, random.nextInt(5)).mapToObj(_ -> pick(random, choices))
+        .collect(Collectors.joining(separator));
+  }
+
+  @Test
+  void randomWordsAndDeepNestingGetOnlyClearErrors() throws IOException {
+    Transcript.check(client, """
+        FT.CREATE i SCHEMA t TEXT g TAG --> OK
+        HSET a t "the café 4 model-4" g é,😀 --> 2
+        """);
+    assertThat(Transcript.fuzz(client,
+        "the fox _ _ 4 . e + - ~ | ( ) * ? % \" \"the\" \"é\" ' w' w'*?' \\ $q @t: @g:{ } 😀 =>{$slop:1}",
+        query -> List.of("FT.SEARCH", "i", query, "PARAMS", "2", "q", "*\\", "DIALECT",
+            Integer.toString(1 + query.length() % 2))))
+        .isGreaterThan(300);
+    for (String opening : List.of("(", "-", "~", "@t:", "-(~@t:")) {
+      assertThat(client.call("FT.SEARCH", "i", opening.repeat(10_000) + "fox").text())
+          .contains("levels of nesting");
+    }
+  }
+
+  @Test
+  void theDescriptionHasWhatTheDefinitionHad() throws IOException {
+    Transcript.check(client, """
+        FT.CREATE plain SKIPINITIALSCAN SCHEMA t TEXT SORTABLE n NUMERIC SORTABLE --> OK
+        FT.CREATE none STOPWORDS 0 SCORE_FIELD s SCHEMA t TEXT --> OK
+        FT.CREATE own STOPWORDS 2 x Y SCHEMA v VECTOR HNSW 8 TYPE INT8 DIM 1 DISTANCE_METRIC L2 M 8 --> OK
+        """);
+    assertThat(describe("plain")).doesNotContain("stopwords_list").contains("index_options ()",
+        "WEIGHT 1 SORTABLE)", "NUMERIC SORTABLE UNF)");
+    assertThat(describe("none")).contains("stopwords_list ()", "score_field s");
+    assertThat(describe("own")).contains("stopwords_list (x y)", "L2 M 8 ef_construction 200 ef_runtime 10)");
+  }
+
+  private String describe(String index) throws IOException {
+    return Transcript.show(client.call("FT.INFO", index));
+  }
+
+  @Test
+  void helloNamesTheModules() throws IOException {
+    for (String protocol : List.of("2", "3")) {
+      RespValue modules = client.call("HELLO", protocol).items().getLast();
+      assertThat(modules).isEqualTo(client.call("MODULE", "LIST"));
+      assertThat(Transcript.show(modules)).contains("name search", "name ReJSON");
+    }
+  }
+
+  @Test
+  void optionsThatOnlySaveSpaceAreAcceptedAndNotStored() throws IOException {
+    Transcript.check(client, """
+        FT.CREATE i NOOFFSETS PREFIX 1 nofreqs NOFREQS nofields SCHEMA t TEXT --> OK
+        FT.ALTER i SCHEMA ADD u TEXT --> OK
+        HSET nofreqs:1 t "red fox" --> 1
+        FT.SEARCH i '@t:"red fox"' NOCONTENT --> (1 nofreqs:1)
+        """);
+    Schema schema = Schema.parse(
+        Stream.of("NOOFFSETS PREFIX 1 nofreqs NOFREQS nofields SCHEMA nofields TEXT".split(" ", -1))
+            .map(Bytes::of).toList());
+    assertThat(schema.words()).map(Bytes::utf8).containsExactly("PREFIX", "1", "nofreqs", "SCHEMA",
+        "nofields", "TEXT");
+  }
+
+  @Test
+  void theValuesOfATagFieldAreListed() throws IOException {
+    Transcript.check(client, """
+        FT.CREATE i PREFIX 1 k SCHEMA g TAG t TEXT hidden TAG NOINDEX --> OK
+        FT.TAGVALS i g --> ()
+        HSET k1 g "Red, blue" hidden x --> 2
+        HSET k2 g red,%1$s --> 1
+        HSET k3 g gone --> 1
+        DEL k3 --> 1
+        FT.TAGVALS i g --> (blue red %1$s)
+        FT.TAGVALS i hidden --> ()
+        FT.TAGVALS i t --> ERR Not a tag field
+        FT.TAGVALS i nosuch --> ERR No such field
+        FT.TAGVALS nosuch g --> Unknown index name
+        ACL SETUSER narrow on nopass ~k1 +@search --> OK
+        AUTH narrow x --> OK
+        FT.TAGVALS i g --> NOPERM ...
+        """.formatted("z".repeat(200)));
+  }
+}
