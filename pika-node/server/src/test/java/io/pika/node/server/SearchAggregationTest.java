@@ -85,6 +85,24 @@ class SearchAggregationTest {
   }
 
   @Test
+  void aSortAndALimitActTogetherWhereTheFirstStands() throws IOException {
+    node.finalized();
+    Transcript.check(client, """
+        FT.CREATE i SCHEMA n NUMERIC --> OK
+        HSET a n 1 --> 1
+        HSET b n 2 --> 1
+        HSET c n 3 --> 1
+        FT.AGGREGATE i * LIMIT 0 1 SORTBY 2 @n DESC --> (3 (n 3))
+        FT.AGGREGATE i * SORTBY 1 @n MAX 1 LIMIT 1 2 --> (3 (n 2) (n 3))
+        FT.AGGREGATE i * SORTBY 1 @n FILTER @n>1 LIMIT 0 2 --> (1 (n 2))
+        FT.AGGREGATE i * LOAD 1 @n SORTBY 0 MAX 1 --> (3 (n 1))
+        FT.AGGREGATE i * LIMIT 0 2 GROUPBY 1 @n SORTBY 2 @n DESC --> (2 (n 2) (n 1))
+        FT.AGGREGATE i * SORTBY 1 @n MAX 2 SORTBY 2 @n DESC --> (3 (n 2) (n 1))
+        FT.AGGREGATE i * LIMIT 0 1 APPLY -@n AS m SORTBY 1 @m --> ERR Property `m` not loaded nor in schema
+        """);
+  }
+
+  @Test
   void groupsAndFirstRowsNeedNoMemoryForTheirDocuments() throws IOException {
     client.call("FT.CREATE", "i", "SCHEMA", "g", "TAG", "n", "NUMERIC");
     for (int i = 0; i < DOCUMENTS; i++) {

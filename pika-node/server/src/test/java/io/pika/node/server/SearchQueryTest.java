@@ -214,6 +214,51 @@ class SearchQueryTest {
   }
 
   @Test
+  void aQueryIsExplainedAndProfiled() throws IOException {
+    Transcript.check(client,
+        """
+            FT.CREATE i SCHEMA t TEXT u TEXT g TAG n NUMERIC v VECTOR FLAT 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2 --> OK
+            HSET a t fox --> 1
+            FT.EXPLAINCLI i @u:will --> (<empty> )
+            FT.EXPLAIN nosuch * --> ERR nosuch: no such index
+            FT.PROFILE i SEARCH QUERY * NOCONTENT --> ((1 a) (Shards ((Total profile time ...
+            FT.PROFILE i HYBRID QUERY * --> ERR Unknown or unsupported kind of query `HYBRID`
+            """);
+    assertThat(
+        Transcript.show(client.call("FT.PROFILE", "i", "AGGREGATE", "LIMITED", "QUERY", "*", "GROUPBY", "0")))
+        .startsWith("((1 ())").endsWith("Index rows read 1)) Coordinator ()))");
+    assertThat(
+        client.call("FT.EXPLAIN", "i", "(the @t:dogs -\"red fox\" @g:{a|b*} @n:[(1 2])=>[KNN 3 @v $q AS d]",
+            "PARAMS", "2", "q", "A", "DIALECT", "2").text())
+        .isEqualTo("""
+            VECTOR {
+              INTERSECT {
+                @t:UNION {
+                  @t:dogs
+                  @t:+dog(expanded)
+                  @t:dog(expanded)
+                }
+                NOT{
+                  EXACT {
+                    red
+                    fox
+                  }
+                }
+                TAG:@g {
+                  a
+                  PREFIX{b*}
+                }
+                NUMERIC {1.000000 < @n <= 2.000000}
+              }
+            } => {K=3 nearest vectors in vector index associated with field @v, yields distance as `d`}
+            """);
+    assertThat(
+        Transcript.fuzz(client, "fox the _ _ ( ) | - ~ * %a% @u: @g:{a} @n>1_ =>{$weight:2} =>{$slop:1}",
+            query -> List.of("FT.EXPLAIN", "i", query, "DIALECT", "2")))
+        .isGreaterThan(300);
+  }
+
+  @Test
   void helloNamesTheModules() throws IOException {
     for (String protocol : List.of("2", "3")) {
       RespValue modules = client.call("HELLO", protocol).items().getLast();

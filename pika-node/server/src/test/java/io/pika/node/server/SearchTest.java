@@ -81,7 +81,7 @@ class SearchTest {
             FT.SEARCH i "@v:[VECTOR_RANGE 1 $q]=>{$YIELD_DISTANCE_AS: d}" PARAMS 2 q AC RETURN 1 d --> (1 b:2 (d 1))
             FT.AGGREGATE i * APPLY "split(lower(@tags))" AS t GROUPBY 1 @t REDUCE COUNT 0 AS n REDUCE AVG 1 @weight AS w SORTBY 2 @n DESC MAX 1 --> (3 (t pets n 2 w 9.5))
             FT.AGGREGATE i fox LOAD 1 @__key FILTER "@weight * 2 + 1 < 20" --> (1 (__key b:2 weight 9))
-            FT.SEARCH i fox HIGHLIGHT --> ERR Unknown or unsupported argument `HIGHLIGHT`
+            FT.SEARCH i fox WITHPAYLOADS --> ERR Unknown or unsupported argument `WITHPAYLOADS`
             FT.SEARCH i @nosuch:fox --> ERR Unknown field `nosuch`
             HELLO 3 --> (server ...
             FT.SEARCH i cook RETURN 1 tags --> (attributes () format STRING results ((id b:3 extra_attributes (tags food) values ())) total_results 1 warning ())

@@ -24,6 +24,14 @@ public record AggregateResult(long total, List<Reply.Map> rows) {
     return new AggregateResult(counted, rows.stream().map(ResultRow::reply).toList());
   }
 
+  /** The reply of FT.HYBRID. */
+  public Reply hybridReply(long tookMs) {
+    return Reply.map(Reply.simple("total_results"), Reply.of(total), Reply.simple("results"),
+        Reply.array(rows),
+        Reply.simple("warnings"), Reply.EMPTY_ARRAY, Reply.simple("execution_time"),
+        Reply.doubleNumber((double) tookMs));
+  }
+
   public Reply reply() {
     return new Reply.ByProtocol(
         Reply.array(Stream.<Reply>concat(Stream.of(Reply.of(total)), rows.stream()).toList()),

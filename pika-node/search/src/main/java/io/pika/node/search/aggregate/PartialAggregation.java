@@ -4,7 +4,6 @@ import io.pika.node.search.query.Hit;
 import io.pika.node.search.query.SearchBudget;
 import io.pika.node.search.schema.RowReader;
 import io.pika.node.search.schema.RowWriter;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -36,22 +35,13 @@ public final class PartialAggregation {
   static Optional<PartialAggregation> of(List<Step> steps, Function<Hit, ResultRow> toRow,
       SearchBudget budget) {
     int split = (int) steps.stream().takeWhile(Step.PerRow.class::isInstance).count();
-    return split == steps.size()
-        ? Optional.empty()
-        : accumulator(steps.subList(split, steps.size()), budget)
-            .map(kept -> new PartialAggregation(steps, split, kept, toRow, budget));
-  }
-
-  private static Optional<Accumulator<List<ResultRow>>> accumulator(List<Step> rest, SearchBudget budget) {
-    if (rest.getFirst() instanceof Grouping grouping) {
-      return Optional.of(new Groups(grouping, budget));
+    if (split == steps.size()) {
+      return Optional.empty();
     }
-    Comparator<ResultRow> order = rest.getFirst() instanceof Step.Sort sort ? sort.order() : (_, _) -> 0;
-    Step next = rest.stream().skip(rest.getFirst() instanceof Step.Sort ? 1 : 0)
-        .filter(step -> !(step instanceof Step.Apply)).findFirst().orElse(null);
-    return next instanceof Step.Limit(int offset, int count)
-        ? Optional.of(new FirstRows(order, offset + count, ResultRow::copy, budget))
-        : Optional.empty();
+    Accumulator<List<ResultRow>> kept = steps.get(split) instanceof Step.Page page
+        ? new FirstRows(page.order(), page.offset() + page.count(), ResultRow::copy, budget)
+        : new Groups((Grouping) steps.get(split), budget);
+    return Optional.of(new PartialAggregation(steps, split, kept, toRow, budget));
   }
 
   /** On a leader, for each matching document. */

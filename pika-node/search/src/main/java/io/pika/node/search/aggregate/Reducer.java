@@ -62,7 +62,7 @@ record Reducer(String name, Function<SearchBudget, Accumulator<Optional<Object>>
       case RANDOM_SAMPLE -> budget -> new Reductions.Sample(property, (int) parameter, budget);
       case FIRST_VALUE -> {
         Set<String> needed = new TreeSet<>(List.of(property));
-        Comparator<ResultRow> order = args.takeIf("BY") ? Aggregation.takeOrder(args, each -> {
+        Comparator<ResultRow> order = args.takeIf("BY") ? Pipeline.takeOrder(args, each -> {
           String name = properties.apply(each);
           needed.add(name);
           return name;

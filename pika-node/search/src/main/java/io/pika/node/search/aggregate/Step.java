@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A step of an aggregation. */
-sealed interface Step permits Step.PerRow, Step.Sort, Step.Limit, Grouping {
+sealed interface Step permits Step.PerRow, Step.Page, Grouping {
   List<ResultRow> apply(List<ResultRow> rows);
 
   /** A step that needs only one row at a time. */
@@ -37,19 +37,13 @@ sealed interface Step permits Step.PerRow, Step.Sort, Step.Limit, Grouping {
     }
   }
 
-  /** A stable sort. */
-  record Sort(Comparator<ResultRow> order) implements Step {
-    @Override
-    public List<ResultRow> apply(List<ResultRow> rows) {
-      return rows.stream().sorted(order).toList();
-    }
-  }
+  /** A SORTBY and a LIMIT, in either order. The sort is stable. */
+  record Page(Comparator<ResultRow> order, int offset, int count) implements Step {
+    static final Page FIRST_TEN = new Page((_, _) -> 0, 0, 10);
 
-  /** Keeps one page. */
-  record Limit(int offset, int count) implements Step {
     @Override
     public List<ResultRow> apply(List<ResultRow> rows) {
-      return rows.stream().skip(offset).limit(count).toList();
+      return rows.stream().sorted(order).skip(offset).limit(count).toList();
     }
   }
 }

@@ -6,10 +6,14 @@ import io.pika.core.memory.Holder;
 import io.pika.core.model.FeatureLevel;
 import io.pika.node.search.aggregate.AggregateResult;
 import io.pika.node.search.aggregate.Aggregation;
+import io.pika.node.search.aggregate.HybridSearch;
 import io.pika.node.search.index.IndexState;
 import io.pika.node.search.leader.SearchStep;
+import io.pika.node.search.query.DocumentSearch;
 import io.pika.node.search.query.Hit;
 import io.pika.node.search.query.ParsedSearch;
+import io.pika.node.search.query.QueryOptions;
+import io.pika.node.search.query.QueryOutline;
 import io.pika.node.search.query.Retrieval;
 import io.pika.node.search.query.Scoring;
 import io.pika.node.search.query.SearchBudget;
@@ -33,12 +37,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Runs the FT commands of clients. Blocks; thread-safe. */
 public final class SearchCommands {
@@ -49,6 +55,7 @@ public final class SearchCommands {
   private static final String UNKNOWN_INDEX = "Unknown index name";
   private static final String INDEX_EXISTS = "Index already exists";
 
+  private final InstantSource clock;
   private final Catalogs catalogs;
   private final Cursors cursors;
   private final IntSupplier featureLevel;
@@ -77,6 +84,16 @@ public final class SearchCommands {
       return results;
     }
 
+    private SearchBudget budget(QueryOptions options) {
+      return options.newBudget(bytes -> holds.accept(HIT_COPIES * bytes));
+    }
+
+    /** The index that a query names first. */
+    private Catalog.Index queried(Catalog catalog, Request request) {
+      String name = new Args(request, 1).takeText();
+      return index(catalog, name, "ERR " + name + ": no such index");
+    }
+
     private Cursors.Owner owner(Catalog.Index index) {
       return new Cursors.Owner(leaders.table(), index.id());
     }
@@ -90,6 +107,7 @@ public final class SearchCommands {
 
   public SearchCommands(InstantSource clock, PeerTimer timer, RandomGenerator random,
       IntSupplier featureLevel) {
+    this.clock = clock;
     this.catalogs = new Catalogs(clock, random);
     this.cursors = new Cursors(timer, random);
     this.featureLevel = featureLevel;
@@ -100,6 +118,11 @@ public final class SearchCommands {
     return switch (request.command()) {
       case FT_SEARCH, FT_AGGREGATE ->
         catalogs.read(caller.leaders, catalog -> search(catalog, request, caller));
+      case FT_HYBRID -> catalogs.read(caller.leaders, catalog -> hybrid(catalog, request, caller));
+      case FT_PROFILE -> profile(new Args(request, 1), caller);
+      case FT_EXPLAIN -> Reply.bulk(explain(request, caller));
+      case FT_EXPLAINCLI ->
+        Reply.array(Stream.of(explain(request, caller).split("\n", -1)).map(Reply::bulk).toList());
       case FT_INFO -> catalogs.read(caller.leaders, catalog -> describe(catalog, request, caller));
       case FT_TAGVALS -> catalogs.read(caller.leaders, catalog -> tags(catalog, request, caller));
       case FT_CURSOR -> cursor(new Args(request, 1), caller);
@@ -118,11 +141,28 @@ public final class SearchCommands {
   }
 
   private Reply search(Catalog catalog, Request request, Caller caller) {
-    String name = new Args(request, 1).takeText();
-    Catalog.Index index = caller.index(catalog, name, "ERR " + name + ": no such index");
+    Catalog.Index index = caller.queried(catalog, request);
     ParsedSearch search = SearchStep.parse(request, index.schema());
-    Retrieval retrieval = search.retrieval();
-    SearchBudget budget = retrieval.options().newBudget(bytes -> caller.holds.accept(HIT_COPIES * bytes));
+    SearchBudget budget = caller.budget(search.retrieval().options());
+    Function<SearchStep, List<RowReader>> leaders = prepared(catalog, request, search.retrieval(), caller);
+    Supplier<Matches> matches = () -> merge(leaders.apply(SearchStep.RETRIEVE), search.retrieval(), budget);
+    if (!(search instanceof Aggregation aggregation)) {
+      Matches found = matches.get();
+      return search.reply(found.total, found.hits, budget);
+    }
+    AggregateResult result = aggregation.partial(budget).filter(_ -> leadersKnowAllSteps()).map(partial -> {
+      leaders.apply(SearchStep.AGGREGATE).forEach(partial::merge);
+      return partial.finish();
+    }).orElseGet(() -> aggregation.run(matches.get().hits, budget));
+    return aggregation.cursor()
+        .map(options -> cursors.open(caller.owner(index), result, options, caller.charges))
+        .orElseGet(result::reply);
+  }
+
+  /** Collects the statistics that scores need. The result runs a step of the query with them. */
+  private static Function<SearchStep, List<RowReader>> prepared(Catalog catalog, Request request,
+      Retrieval retrieval, Caller caller) {
+    Catalog.Index index = caller.queried(catalog, request);
     List<byte[]> command = List.of(request.args());
     Scoring scoring = Scoring.NONE;
     if (retrieval.needsScoring()) {
@@ -131,19 +171,55 @@ public final class SearchCommands {
       }
     }
     RowWriter payload = scoring.write(naming(catalog, index));
-    Supplier<Matches> matches = () -> merge(caller.ask(SearchStep.RETRIEVE.request(payload, command)),
-        retrieval, budget);
-    if (!(search instanceof Aggregation aggregation)) {
-      Matches found = matches.get();
-      return search.reply(found.total, found.hits, budget);
+    return step -> caller.ask(step.request(payload, command));
+  }
+
+  private static Request request(Command command, byte[] index, List<Bytes> arguments) {
+    return Request.of(Stream.concat(Stream.of(Bytes.of(command.redisName()).array(), index),
+        arguments.stream().map(Bytes::array)).toArray(byte[][]::new));
+  }
+
+  private Reply hybrid(Catalog catalog, Request request, Caller caller) {
+    long startMs = clock.millis();
+    Schema schema = caller.queried(catalog, request).schema();
+    HybridSearch hybrid = new HybridSearch(new Args(request, 2), schema);
+    SearchBudget budget = caller.budget(hybrid.options());
+    return hybrid.run(arguments -> {
+      Request search = request(Command.FT_SEARCH, request.arg(1), arguments);
+      Retrieval retrieval = SearchStep.parse(search, schema).retrieval();
+      return merge(prepared(catalog, search, retrieval, caller).apply(SearchStep.RETRIEVE), retrieval,
+          budget).hits;
+    }, budget).hybridReply(clock.millis() - startMs);
+  }
+
+  private String explain(Request request, Caller caller) {
+    Schema schema = caller.queried(catalogs.fetch(caller.leaders), request).schema();
+    Retrieval retrieval = DocumentSearch.parse(new Args(request, 2), schema).retrieval();
+    return QueryOutline.of(retrieval, caller.budget(retrieval.options()));
+  }
+
+  private Reply profile(Args args, Caller caller) {
+    byte[] index = args.takeBytes();
+    Command command = switch (args.takeUpper()) {
+      case "SEARCH" -> Command.FT_SEARCH;
+      case "AGGREGATE" -> Command.FT_AGGREGATE;
+      default -> throw Syntax.unsupported("kind of query", args.request().text(2));
+    };
+    args.takeIf("LIMITED");
+    if (!args.takeIf("QUERY")) {
+      throw new RefusalException("ERR The QUERY keyword is expected");
     }
-    AggregateResult result = aggregation.partial(budget).filter(_ -> leadersKnowAllSteps()).map(partial -> {
-      caller.ask(SearchStep.AGGREGATE.request(payload, command)).forEach(partial::merge);
-      return partial.finish();
-    }).orElseGet(() -> aggregation.run(matches.get().hits, budget));
-    return aggregation.cursor()
-        .map(options -> cursors.open(caller.owner(index), result, options, caller.charges))
-        .orElseGet(result::reply);
+    long startMs = clock.millis();
+    LongAdder rows = new LongAdder();
+    Reply results = run(request(command, index, Syntax.rest(args)), new Caller(caller.leaders, caller.permits,
+        caller.rowsRead.andThen(rows::add), caller.holds, caller.charges));
+    Reply totals = Reply.map(Reply.simple("Total profile time"),
+        Reply.doubleNumber((double) (clock.millis() - startMs)), Reply.simple("Index rows read"),
+        Reply.of(rows.sum()));
+    Reply profile = Reply.map(Reply.simple("Shards"), Reply.array(totals), Reply.simple("Coordinator"),
+        Reply.map());
+    return new Reply.ByProtocol(Reply.array(results, profile),
+        Reply.map(Reply.simple("Results"), results, Reply.simple("Profile"), profile));
   }
 
   private boolean leadersKnowAllSteps() {

@@ -128,11 +128,14 @@ final class SlotQuery {
     pending.clear();
   }
 
+  private DocumentMatch evaluation(Bytes key, DocumentRow row) {
+    return new DocumentMatch(row, range -> ranges.get(range).containsKey(key), retrieval.options(), scoring,
+        reader.budget());
+  }
+
   private Optional<Hit> match(Bytes key, DocumentRow row) {
     VectorQuery knn = retrieval.query().knn();
-    double score = new DocumentMatch(row, range -> ranges.get(range).containsKey(key), retrieval.options(),
-        scoring, reader.budget())
-        .score(retrieval.query());
+    double score = evaluation(key, row).score(retrieval.query());
     return Double.isNaN(score) || (knn != null && !row.has(knn.field()))
         ? Optional.empty()
         : Optional.of(new Hit(key, score, 0, sortValue(key, row), Map.of()));
@@ -177,6 +180,7 @@ final class SlotQuery {
           : Optional.of(new Loaded(row, new Content(index.schema(), retrieval, reader.budget())
               .load(requireNonNull(byKey.get(key)), document, rangeDistances(key))));
     }, loaded -> loaded.row.bytes() + loaded.hit.fieldBytes(),
-        (key, loaded) -> match(key, loaded.row).ifPresent(_ -> visitor.accept(loaded.hit)));
+        (key, loaded) -> match(key, loaded.row).ifPresent(_ -> visitor
+            .accept(retrieval.highlighting().apply(loaded.hit, retrieval, evaluation(key, loaded.row)))));
   }
 }

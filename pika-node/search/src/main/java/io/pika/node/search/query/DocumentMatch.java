@@ -11,6 +11,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Evaluates a query on one document. A score of NaN means no match.
@@ -33,6 +34,18 @@ public record DocumentMatch(DocumentRow row, IntPredicate inRange, QueryOptions 
       case TFIDF -> sum / highestFrequency();
       case TFIDF_DOCNORM -> sum / Math.max(1, row.length());
       default -> sum;
+    };
+  }
+
+  /** The words of those parts of a clause that the document matches. */
+  Stream<Clause.Text> matchedWords(Clause clause) {
+    if (Double.isNaN(of(clause))) {
+      return Stream.empty();
+    }
+    return switch (clause) {
+      case Clause.Text text -> Stream.of(text);
+      case Clause.Maybe maybe -> matchedWords(maybe.inner());
+      default -> positioned(clause).stream().flatMap(this::matchedWords);
     };
   }
 
@@ -100,7 +113,7 @@ public record DocumentMatch(DocumentRow row, IntPredicate inRange, QueryOptions 
 
   private BitSet occurrences(Term term, Field field) {
     FieldValues values = indexed(field);
-    String stem = term instanceof Term.Word word && !field.has(Field.Option.NOSTEM) ? word.stem() : null;
+    String stem = term.stemIn(field);
     BitSet positions = new BitSet();
     int skipped = 0;
     for (int i = 0; i < values.terms().size(); i++) {

@@ -24,6 +24,7 @@ public record DocumentSearch(Retrieval retrieval, int offset) implements ParsedS
     String text = args.takeText();
     QueryOptions options = new QueryOptions(schema);
     Set<Detail> details = EnumSet.noneOf(Detail.class);
+    Highlighting highlighting = new Highlighting();
     List<Column> columns = null;
     Set<Bytes> keys = null;
     String sortBy = "";
@@ -39,6 +40,8 @@ public record DocumentSearch(Retrieval retrieval, int offset) implements ParsedS
         case "WITHSORTKEYS" -> details.add(Detail.SORT_KEYS);
         case "RETURN" -> columns = Column.takeAll(Syntax.counted(args), name -> name);
         case "INKEYS" -> keys = new HashSet<>(Syntax.rest(Syntax.counted(args)));
+        case "HIGHLIGHT" -> highlighting.takeTags(args, schema);
+        case "SUMMARIZE" -> highlighting.takeSummary(args, schema);
         case "SORTBY" -> {
           sortBy = Retrieval.withoutAt(args.takeText());
           direction = Values.Direction.take(args);
@@ -62,7 +65,9 @@ public record DocumentSearch(Retrieval retrieval, int offset) implements ParsedS
       columns = sortBy.isEmpty() ? List.of() : List.of(new Column(sortBy, sortBy));
     }
     return new DocumentSearch(
-        new Retrieval(query, options, keys, sortBy, direction, offset + limit, columns, details), offset);
+        new Retrieval(query, options, keys, sortBy, direction, offset + limit, columns, details,
+            highlighting),
+        offset);
   }
 
   @Override

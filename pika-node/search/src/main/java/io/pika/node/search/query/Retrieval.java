@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Retrieval(Query query, QueryOptions options, @Nullable Set<Bytes> keys, String sortBy,
     Values.Direction direction,
-    int count, List<Column> columns, Set<Detail> details) {
+    int count, List<Column> columns, Set<Detail> details, Highlighting highlighting) {
   private static final int MAX_COLUMNS = 1024;
 
   /** What results show beside keys and columns. */

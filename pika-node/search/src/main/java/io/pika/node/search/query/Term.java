@@ -1,11 +1,17 @@
 package io.pika.node.search.query;
 
+import io.pika.node.search.schema.Field;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A pattern for one word or tag. */
 public sealed interface Term {
   boolean matches(String word, SearchBudget budget);
+
+  /** Null if it matches no other forms of a word in that field. */
+  default @Nullable String stemIn(Field field) {
+    return this instanceof Word word && !field.has(Field.Option.NOSTEM) ? word.stem() : null;
+  }
 
   /** In a stemmed field, it also matches the words with this stem, unless that is null. */
   record Word(String text, @Nullable String stem) implements Term {

@@ -10,8 +10,10 @@ public final class WordPattern {
 
   /** Code points and wildcards, followed by {@link #END}. */
   private final int[] parts;
+  private final String text;
 
   WordPattern(String pattern) {
+    this.text = pattern;
     int[] letters = pattern.codePoints().toArray();
     int[] parsed = new int[letters.length + 1];
     int count = 0;
@@ -27,6 +29,10 @@ public final class WordPattern {
     }
     parsed[count] = END;
     this.parts = Arrays.copyOf(parsed, count + 1);
+  }
+
+  String text() {
+    return text;
   }
 
   /** After a mismatch only the last star takes one more code point, so this needs no stack. */

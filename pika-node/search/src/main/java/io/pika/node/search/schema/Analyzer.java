@@ -56,23 +56,37 @@ public record Analyzer(Language language, Set<String> stopWords) {
     return words;
   }
 
-  /** With stop words. A backslash makes the next character part of the word. */
+  /** With stop words. */
   public static List<String> split(String text) {
     List<String> words = new ArrayList<>();
+    scan(text, (word, _, _) -> {
+      words.add(word);
+      checkWords(words.size());
+    });
+    return words;
+  }
+
+  /** Receives a word in lower case, and its place in the text. */
+  public interface WordVisitor {
+    void visit(String word, int from, int to);
+  }
+
+  /** A backslash makes the next character part of the word. */
+  public static void scan(String text, WordVisitor visitor) {
     StringBuilder word = new StringBuilder();
+    int from = 0;
     for (int at = 0; at <= text.length(); at++) {
+      from = word.isEmpty() ? at : from;
       char letter = at < text.length() ? text.charAt(at) : ' ';
       if (letter == '\\' && at + 1 < text.length()) {
         word.append(text.charAt(++at));
       } else if (isWordPart(letter)) {
         word.append(letter);
       } else if (!word.isEmpty()) {
-        words.add(fold(word.toString()));
-        checkWords(words.size());
+        visitor.visit(fold(word.toString()), from, at);
         word.setLength(0);
       }
     }
-    return words;
   }
 
   public static void checkWords(int count) {

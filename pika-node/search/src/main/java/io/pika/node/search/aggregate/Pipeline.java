@@ -1,0 +1,239 @@
+package io.pika.node.search.aggregate;
+
+import io.pika.core.bytes.Bytes;
+import io.pika.node.search.query.Hit;
+import io.pika.node.search.query.ParsedSearch;
+import io.pika.node.search.query.Retrieval;
+import io.pika.node.search.query.Retrieval.Column;
+import io.pika.node.search.query.Values;
+import io.pika.node.search.schema.Analyzer;
+import io.pika.node.search.schema.Field;
+import io.pika.node.search.schema.Schema;
+import io.pika.node.search.schema.Syntax;
+import io.pika.proxy.protocol.Args;
+import io.pika.proxy.protocol.RefusalException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+/**
+ * The steps of FT.AGGREGATE or FT.HYBRID, and the fields that they need. A field of the schema that a step uses is loaded without LOAD, and is
+ * then case-folded if it is sortable.
+ */
+final class Pipeline {
+  static final String KEY = "__key";
+  static final String SCORE = "__score";
+  /** Starts the name of a property that keeps a folded field's own value until a later LOAD. */
+  private static final String UNFOLDED = "\0";
+  private static final int MAX_STEPS = 64;
+
+  private final Schema schema;
+  private final List<Column> columns = new ArrayList<>();
+  private final List<Step> steps = new ArrayList<>();
+  /** The properties that rows have at the step that is being parsed. */
+  private final Set<String> known = new HashSet<>();
+  /** Properties that must turn out to be scores or distances, which the query names. */
+  private final Set<String> unresolved = new TreeSet<>();
+  /** The sortable fields that a step uses before any LOAD of them. */
+  private final Set<String> folded = new TreeSet<>();
+  /** Those of them that a later LOAD names. */
+  private final Set<String> reloaded = new TreeSet<>();
+  private final Set<String> numeric = new HashSet<>();
+  /** The properties that steps have added after the page step. */
+  private final Set<String> addedAfterPage = new HashSet<>();
+  private boolean isWholeDocument;
+  private boolean isGrouped;
+  /** The position of the page step that follows the last GROUPBY; -1 if there is none. */
+  private int pageStep = -1;
+  private boolean isPageSorted;
+
+  Pipeline(Schema schema) {
+    this.schema = schema;
+  }
+
+  /** Reads a step. Returns false if the word starts none. */
+  boolean take(String word, Args args) {
+    switch (word) {
+      case "LOAD" -> takeLoad(args);
+      case "GROUPBY" -> takeGroup(args);
+      case "SORTBY" -> takeSort(args);
+      case "APPLY" -> takeApply(args);
+      case "FILTER" -> {
+        Expression condition = ExpressionParser.parse(args.takeText(), this::use);
+        steps.add(new Step.Filter(row -> Values.isTrue(condition.of(row))));
+      }
+      case "LIMIT" -> {
+        Step.Page page = page();
+        steps.set(pageStep,
+            new Step.Page(page.order(), ParsedSearch.takeCount(args), ParsedSearch.takeCount(args)));
+      }
+      default -> {
+        return false;
+      }
+    }
+    Syntax.checkLimit(steps.size(), MAX_STEPS, "steps");
+    return true;
+  }
+
+  /** Adds the step if there is none. As in Redis, a SORTBY and a LIMIT without a GROUPBY between them act together, where the first stands. */
+  Step.Page page() {
+    if (pageStep < 0) {
+      pageStep = steps.size();
+      isPageSorted = false;
+      addedAfterPage.clear();
+      steps.add(Step.Page.FIRST_TEN);
+    }
+    return (Step.Page) steps.get(pageStep);
+  }
+
+  private void takeApply(Args args) {
+    String source = args.takeText();
+    Expression expression = ExpressionParser.parse(source, this::use);
+    String name = args.takeIf("AS") ? args.takeText() : source;
+    if (known.add(name)) {
+      addedAfterPage.add(name);
+    }
+    steps.add(new Step.Apply(row -> row.with(name, expression.of(row))));
+  }
+
+  private String use(String property) {
+    String name = Retrieval.withoutAt(property);
+    if (known.add(name)) {
+      if (isGrouped) {
+        throw Retrieval.unknownProperty(name);
+      } else if (schema.field(name) == null && !name.equals(KEY)) {
+        unresolved.add(name);
+      } else {
+        columns.add(new Column(name, name));
+        if (schema.field(name) instanceof Field field && field.isNormalized() && !isWholeDocument) {
+          folded.add(name);
+        }
+      }
+    }
+    return name;
+  }
+
+  private void takeLoad(Args args) {
+    if (isGrouped) {
+      throw new RefusalException("ERR LOAD cannot be applied after GROUPBY");
+    }
+    if (args.takeIf("*")) {
+      isWholeDocument = true;
+      folded.forEach(this::reload);
+      return;
+    }
+    for (Column column : Column.takeAll(Syntax.counted(args), Retrieval::withoutAt)) {
+      if (known.add(column.name())) {
+        columns.add(column);
+      } else if (folded.contains(column.name()) && column.source().equals(column.name())) {
+        reload(column.name());
+      }
+    }
+  }
+
+  private void reload(String name) {
+    if (reloaded.add(name)) {
+      steps.add(new Step.Apply(row -> row.rename(UNFOLDED + name, name)));
+    }
+  }
+
+  private void takeSort(Args args) {
+    Args keys = Syntax.counted(args);
+    int max = args.takeIf("MAX") ? ParsedSearch.takeCount(args) : 0;
+    args.takeIf("WITHCOUNT");
+    if (!keys.hasNext() && max == 0) {
+      return;
+    }
+    // A second SORTBY sorts the result of the first.
+    pageStep = isPageSorted ? -1 : pageStep;
+    Step.Page page = page();
+    isPageSorted = keys.hasNext();
+    steps.set(pageStep, new Step.Page(isPageSorted ? takeOrder(keys, this::useInPage) : page.order(),
+        page.offset(), max == 0 ? page.count() : max));
+  }
+
+  private String useInPage(String property) {
+    String name = use(property);
+    if (addedAfterPage.contains(name)) {
+      throw Retrieval.unknownProperty(name);
+    }
+    return name;
+  }
+
+  /** Reads {@code property [ASC|DESC] ...}. */
+  static Comparator<ResultRow> takeOrder(Args args, UnaryOperator<String> properties) {
+    Syntax.checkLimit(args.remaining(), MAX_STEPS, "arguments of a sort order");
+    String name = properties.apply(args.takeText());
+    Values.Direction direction = Values.Direction.take(args);
+    Comparator<ResultRow> first = (one, other) -> direction.compare(one.get(name), other.get(name));
+    return args.hasNext() ? first.thenComparing(takeOrder(args, properties)) : first;
+  }
+
+  private void takeGroup(Args args) {
+    List<String> by = Syntax.rest(Syntax.counted(args)).stream().map(name -> use(name.utf8())).toList();
+    Syntax.checkLimit(by.size(), MAX_STEPS, "grouped properties");
+    List<Reducer> reducers = new ArrayList<>();
+    while (args.takeIf("REDUCE")) {
+      reducers.add(Reducer.parse(args, this::use));
+    }
+    isGrouped = true;
+    pageStep = -1;
+    known.retainAll(by);
+    reducers.forEach(reducer -> known.add(reducer.name()));
+    steps.add(new Grouping(by, reducers));
+  }
+
+  /** Ends the parsing. The names are those of the numbers that the query gives each row. */
+  void finish(Collection<String> yielded) {
+    for (String name : unresolved) {
+      if (!yielded.contains(name) && !isWholeDocument) {
+        throw Retrieval.unknownProperty(name);
+      }
+    }
+    numeric.addAll(yielded);
+    for (Column column : columns) {
+      if (schema.field(column.source()) instanceof Field field && field.type() == Field.Type.NUMERIC) {
+        numeric.add(column.name());
+      }
+    }
+  }
+
+  List<Step> steps() {
+    return steps;
+  }
+
+  List<Column> columns() {
+    return columns;
+  }
+
+  boolean isWholeDocument() { return isWholeDocument; }
+
+  /** Whether a step uses this property, which is neither loaded nor a field. */
+  boolean expects(String name) {
+    return unresolved.contains(name);
+  }
+
+  /** Adds the hit's fields to its row. */
+  ResultRow fill(ResultRow row, Hit hit) {
+    hit.fields().forEach((name, value) -> put(row, name.utf8(), value));
+    return row;
+  }
+
+  private void put(ResultRow row, String name, Bytes value) {
+    if (reloaded.contains(name)) {
+      row.with(UNFOLDED + name, value);
+    }
+    if (folded.contains(name)) {
+      row.budget().spend(value.size());
+      row.with(name, Bytes.of(Analyzer.foldFully(value.utf8())));
+    } else {
+      double number = numeric.contains(name) ? Values.number(value) : Double.NaN;
+      row.with(name, Double.isNaN(number) ? value : number);
+    }
+  }
+}
