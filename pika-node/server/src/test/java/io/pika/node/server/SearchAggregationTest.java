@@ -103,6 +103,20 @@ class SearchAggregationTest {
   }
 
   @Test
+  void inDialectThreeStepsComputeWithTheFirstValue() throws IOException {
+    node.finalized();
+    Transcript.check(client,
+        """
+            FT.CREATE i ON JSON SCHEMA $.n AS n NUMERIC $.g AS g TAG --> OK
+            JSON.SET a $ '{"n":10,"g":["x","y"]}' --> OK
+            JSON.SET b $ '{"n":9,"g":[]}' --> OK
+            FT.AGGREGATE i * GROUPBY 0 REDUCE SUM 1 @n AS s DIALECT 3 --> (1 (s 19))
+            FT.AGGREGATE i * SORTBY 1 @n DIALECT 3 --> (2 (n [9]) (n [10]))
+            FT.AGGREGATE i * FILTER @n>9 APPLY upper(@g) AS u APPLY @n/0 AS n DIALECT 3 --> (1 (n inf g [["x","y"]] u X))
+            """);
+  }
+
+  @Test
   void groupsAndFirstRowsNeedNoMemoryForTheirDocuments() throws IOException {
     client.call("FT.CREATE", "i", "SCHEMA", "g", "TAG", "n", "NUMERIC");
     for (int i = 0; i < DOCUMENTS; i++) {

@@ -91,6 +91,36 @@ class SearchQueryTest {
   }
 
   @Test
+  void inDialectOneAdjacentWordsAreOneSideOfAUnion() throws IOException {
+    Transcript.check(client, """
+        FT.CREATE i SCHEMA t TEXT --> OK
+        HSET a t "red fox" --> 1
+        HSET b t "old owl" --> 1
+        HSET c t "red old elm owl" --> 1
+        FT.SEARCH i 'red fox | old owl' SORTBY t NOCONTENT --> (3 b a c)
+        FT.SEARCH i '"red" "fox" | "old" "owl"' NOCONTENT --> (1 c)
+        FT.SEARCH i 'red fox | old ow*' SORTBY t NOCONTENT --> (2 b c)
+        FT.SEARCH i 'red the old owl' SLOP 0 --> (0)
+        FT.SEARCH i 'red the old owl' SLOP 1 NOCONTENT WITHCOUNT --> (1 c)
+        FT.SEARCH i 'owl old=>{$inorder:1}' --> (0)
+        FT.SEARCH i 'owl old=>{$inorder:no}' --> ERR Invalid value `no` for `inorder`
+        FT.SEARCH i 'owl=>{$weight:-1}' --> ERR Invalid value `-1` for `weight`
+        """);
+  }
+
+  @Test
+  void aBackslashEscapesOnlyPunctuationAndDoesSoInParametersToo() throws IOException {
+    Transcript.check(client, """
+        FT.CREATE i SCHEMA t TEXT g TAG --> OK
+        HSET a t 'ann\\ lee' g 'c:\\dir' --> 2
+        HSET b g a-b --> 1
+        FT.SEARCH i '@g:{"c:\\dir"}' NOCONTENT DIALECT 2 --> (1 a)
+        FT.SEARCH i '@g:{c\\:\\\\dir}' NOCONTENT DIALECT 2 --> (1 a)
+        FT.SEARCH i '@t:$p | @g:{$q}' PARAMS 4 p 'Ann\\ Lee' q 'a\\-b' NOCONTENT DIALECT 2 --> (2 a b)
+        """);
+  }
+
+  @Test
   void patternsAndTyposCountCodePoints() throws IOException {
     Transcript.check(client, """
         FT.CREATE i SCHEMA t TEXT g TAG --> OK
@@ -276,7 +306,9 @@ class SearchQueryTest {
         FT.SEARCH i '@t:"red fox"' NOCONTENT --> (1 nofreqs:1)
         """);
     Schema schema = Schema.parse(
-        Stream.of("NOOFFSETS PREFIX 1 nofreqs NOFREQS nofields SCHEMA nofields TEXT".split(" ", -1))
+        Stream
+            .of("NOOFFSETS INDEXALL ENABLE PREFIX 1 nofreqs NOFREQS nofields SCHEMA nofields TEXT".split(" ",
+                -1))
             .map(Bytes::of).toList());
     assertThat(schema.words()).map(Bytes::utf8).containsExactly("PREFIX", "1", "nofreqs", "SCHEMA",
         "nofields", "TEXT");

@@ -50,6 +50,9 @@ public final class Aggregation implements ParsedSearch {
       yielded.add(Pipeline.SCORE);
     }
     pipeline.finish(yielded);
+    if (options.returnsAllMatches()) {
+      pipeline.computeWithFirstValues();
+    }
     if (pipeline.isWholeDocument()) {
       details.add(Detail.WHOLE_DOCUMENT);
     }

@@ -61,14 +61,10 @@ final class ExpressionParser {
       case "+" -> row -> left.number(row) + right.number(row);
       case "-" -> row -> left.number(row) - right.number(row);
       case "*" -> row -> left.number(row) * right.number(row);
-      case "/" -> row -> quotient(left.number(row), right.number(row));
+      case "/" -> row -> left.number(row) / right.number(row);
       case "%" -> row -> left.number(row) % right.number(row);
       default -> row -> power(left.number(row), right.number(row));
     };
-  }
-
-  private static double quotient(double dividend, double divisor) {
-    return divisor == 0 ? Double.NaN : dividend / divisor;
   }
 
   /** As in C, where a power of one is always one. */

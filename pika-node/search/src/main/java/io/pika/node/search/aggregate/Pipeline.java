@@ -28,8 +28,8 @@ import java.util.function.UnaryOperator;
 final class Pipeline {
   static final String KEY = "__key";
   static final String SCORE = "__score";
-  /** Starts the name of a property that keeps a folded field's own value until a later LOAD. */
-  private static final String UNFOLDED = "\0";
+  /** Starts the name of a property that keeps a field's own value while steps use another form of it. */
+  private static final String HIDDEN = "\0";
   private static final int MAX_STEPS = 64;
 
   private final Schema schema;
@@ -46,6 +46,9 @@ final class Pipeline {
   private final Set<String> numeric = new HashSet<>();
   /** The properties that steps have added after the page step. */
   private final Set<String> addedAfterPage = new HashSet<>();
+  /** The properties that steps read, and those that they set. */
+  private final Set<String> used = new HashSet<>();
+  private final Set<String> applied = new HashSet<>();
   private boolean isWholeDocument;
   private boolean isGrouped;
   /** The position of the page step that follows the last GROUPBY; -1 if there is none. */
@@ -95,6 +98,7 @@ final class Pipeline {
     String source = args.takeText();
     Expression expression = ExpressionParser.parse(source, this::use);
     String name = args.takeIf("AS") ? args.takeText() : source;
+    applied.add(name);
     if (known.add(name)) {
       addedAfterPage.add(name);
     }
@@ -103,6 +107,7 @@ final class Pipeline {
 
   private String use(String property) {
     String name = Retrieval.withoutAt(property);
+    used.add(name);
     if (known.add(name)) {
       if (isGrouped) {
         throw Retrieval.unknownProperty(name);
@@ -138,14 +143,13 @@ final class Pipeline {
 
   private void reload(String name) {
     if (reloaded.add(name)) {
-      steps.add(new Step.Apply(row -> row.rename(UNFOLDED + name, name)));
+      steps.add(new Step.Apply(row -> row.rename(HIDDEN + name, name)));
     }
   }
 
   private void takeSort(Args args) {
     Args keys = Syntax.counted(args);
     int max = args.takeIf("MAX") ? ParsedSearch.takeCount(args) : 0;
-    args.takeIf("WITHCOUNT");
     if (!keys.hasNext() && max == 0) {
       return;
     }
@@ -203,6 +207,22 @@ final class Pipeline {
     }
   }
 
+  /** Where a JSON field is returned as the array of its matches, the steps still compute with its first value. */
+  void computeWithFirstValues() {
+    List<Column> shown = new ArrayList<>();
+    for (int i = 0; i < columns.size(); i++) {
+      Column column = columns.get(i);
+      if (used.contains(column.name())) {
+        columns.set(i, new Column(column.source(), column.name(), Column.Form.FIRST_VALUE));
+        if (!isGrouped && !applied.contains(column.name())) {
+          shown.add(new Column(column.source(), HIDDEN + column.name()));
+          steps.add(new Step.Apply(row -> row.rename(HIDDEN + column.name(), column.name())));
+        }
+      }
+    }
+    columns.addAll(shown);
+  }
+
   List<Step> steps() {
     return steps;
   }
@@ -226,7 +246,7 @@ final class Pipeline {
 
   private void put(ResultRow row, String name, Bytes value) {
     if (reloaded.contains(name)) {
-      row.with(UNFOLDED + name, value);
+      row.with(HIDDEN + name, value);
     }
     if (folded.contains(name)) {
       row.budget().spend(value.size());

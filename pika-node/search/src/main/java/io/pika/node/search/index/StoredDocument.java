@@ -73,11 +73,22 @@ public sealed interface StoredDocument {
         return document.text();
       }
       List<Match> matches = document.find(JsonPath.parse(identifier));
-      if (matches.isEmpty() || matches.getFirst().value().isNull()) {
+      return matches.isEmpty() ? null : shown(matches.getFirst().value());
+    }
+
+    /** The same, but of an array only its first element. */
+    public byte @Nullable [] firstValue(String identifier) {
+      List<Match> matches = document.find(JsonPath.parse(identifier));
+      if (matches.isEmpty()) {
         return null;
       }
       JsonNode first = matches.getFirst().value();
+      return shown(first.isArray() ? first.path(0) : first);
+    }
+
+    private static byte @Nullable [] shown(JsonNode first) {
       return switch (first.getNodeType()) {
+        case NULL, MISSING -> null;
         case STRING -> first.stringValue().getBytes(UTF_8);
         case BOOLEAN -> Numbers.format(first.booleanValue() ? 1 : 0);
         default -> JsonWriter.text(first);

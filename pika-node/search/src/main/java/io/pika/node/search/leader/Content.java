@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the returned fields of one hit, under its slot's lock. */
 final class Content {
-  private static final int MULTI_VALUE_DIALECT = 3;
-
   private final Schema schema;
   private final Retrieval retrieval;
   private final SearchBudget budget;
@@ -42,16 +40,17 @@ final class Content {
     CacheMissException.forEach(retrieval.columns(), column -> add(Bytes.of(column.name()),
         distances.containsKey(column.source())
             ? Values.bytes(distances.get(column.source())).array()
-            : column.source().equals("__key") ? hit.key().array() : value(document, column.source())));
+            : column.source().equals("__key") ? hit.key().array() : value(document, column)));
     if (isWhole && document instanceof StoredDocument.Hash hash) {
       hash.forEach((name, value) -> add(Bytes.of(name), value));
     } else if (isWhole) {
-      add(Bytes.of("$"), value(document, "$"));
+      add(Bytes.of("$"), value(document, new Retrieval.Column("$", "$")));
     }
     return new Hit(hit.key(), hit.score(), hit.distance(), hit.sortValue(), fields);
   }
 
-  private byte @Nullable [] value(StoredDocument document, String source) {
+  private byte @Nullable [] value(StoredDocument document, Retrieval.Column column) {
+    String source = column.source();
     // A path can be slow, and the slot is locked.
     budget.checkTime();
     Field field = schema.field(source);
@@ -62,9 +61,10 @@ final class Content {
     if (field == null && !source.startsWith("$")) {
       return null;
     }
-    return retrieval.options().dialect() >= MULTI_VALUE_DIALECT
-        ? json.values(identifier)
-        : json.value(identifier);
+    if (column.form() == Retrieval.Column.Form.FIRST_VALUE) {
+      return json.firstValue(identifier);
+    }
+    return retrieval.options().returnsAllMatches() ? json.values(identifier) : json.value(identifier);
   }
 
   private void add(Bytes name, byte @Nullable [] value) {

@@ -45,7 +45,6 @@ public record DocumentSearch(Retrieval retrieval, int offset) implements ParsedS
         case "SORTBY" -> {
           sortBy = Retrieval.withoutAt(args.takeText());
           direction = Values.Direction.take(args);
-          args.takeIf("WITHCOUNT");
         }
         case "LIMIT" -> {
           offset = ParsedSearch.takeCount(args);

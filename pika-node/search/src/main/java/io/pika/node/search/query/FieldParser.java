@@ -184,7 +184,7 @@ final class FieldParser {
   }
 
   String orParameter(Supplier<String> literal) {
-    return in.take("$") ? new String(parameter(in.word()), UTF_8) : literal.get();
+    return in.take("$") ? TextCursor.unescape(new String(parameter(in.word()), UTF_8)) : literal.get();
   }
 
   private byte[] parameter(String name) {

@@ -46,6 +46,9 @@ public final class QueryOptions {
       case "DIALECT" -> dialect = (int) args.takeLong(1, 4, Reply.error("ERR DIALECT must be from 1 to 4"));
       case "TIMEOUT" -> timeoutMs = args.takeLong(0, Long.MAX_VALUE, Reply.NOT_AN_INTEGER);
       case "SCORER" -> scorer = Syntax.choice(Scoring.Scorer.class, "scorer", args.takeText());
+      // The count is always exact.
+      case "WITHCOUNT", "WITHOUTCOUNT" -> {
+      }
       case "VERBATIM" -> isVerbatim = true;
       case "LANGUAGE" -> analyzer = analyzer.in(args.takeText());
       case "NOSTOPWORDS" -> analyzer = new Analyzer(analyzer.language(), Set.of());
@@ -83,6 +86,11 @@ public final class QueryOptions {
 
   public int dialect() {
     return dialect;
+  }
+
+  /** Whether a JSON path is returned as the array of its matches. */
+  public boolean returnsAllMatches() {
+    return dialect >= 3 && schema.keyType() == Schema.KeyType.JSON;
   }
 
   public Scoring.Scorer scorer() {

@@ -4,6 +4,7 @@ import io.pika.node.search.query.Clause.Proximity;
 import io.pika.node.search.schema.Analyzer;
 import io.pika.node.search.schema.Field;
 import io.pika.node.search.schema.Syntax;
+import io.pika.proxy.protocol.RefusalException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,8 +18,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A recursive-descent parser for the operators and words of a query. In dialect 1, {@code |} binds more tightly than a space, and a field
- * or a negation extends over the words that follow it.
+ * A recursive-descent parser for the operators and words of a query. In dialect 1, {@code |} binds more tightly than a space, except
+ * between plain words, and a field or a negation extends over the words that follow it.
  *
  * <p>An unquoted stop word is left out, as if it had not been written. No other condition is: one that cannot match makes its intersection empty.
  */
@@ -112,7 +113,13 @@ public final class QueryParser {
   }
 
   private static Clause intersection(List<Clause> parts, Proximity proximity) {
-    List<Clause> kept = parts.stream().filter(part -> !part.equals(Clause.NONE)).toList();
+    // Nested intersections are joined, so that a slop applies to all their words together.
+    List<Clause> kept = parts.stream().filter(part -> !part.equals(Clause.NONE))
+        .flatMap(part -> part instanceof Clause.And and && and.proximity().equals(proximity)
+            && !and.parts().isEmpty()
+                ? and.parts().stream()
+                : Stream.of(part))
+        .toList();
     return kept.size() > 1 ? new Clause.And(kept, proximity) : kept.isEmpty() ? Clause.NONE : kept.getFirst();
   }
 
@@ -142,15 +149,36 @@ public final class QueryParser {
     for (Map.Entry<String, String> attribute : fields.attributes().entrySet()) {
       String value = attribute.getValue();
       switch (attribute.getKey()) {
-        case "weight" -> weight = Math.clamp(Syntax.number(value), 0, Float.MAX_VALUE);
-        case "slop" ->
-          clause = withProximity(clause, old -> QueryOptions.withSlop(old, Syntax.number(value)));
-        case "inorder" ->
-          clause = withProximity(clause, old -> new Proximity(old.slop(), Boolean.parseBoolean(value)));
+        case "weight" -> weight = Math.min(atLeast(0, attribute), Float.MAX_VALUE);
+        case "slop" -> {
+          double slop = atLeast(-1, attribute);
+          clause = withProximity(clause, old -> QueryOptions.withSlop(old, slop));
+        }
+        case "inorder" -> {
+          boolean inOrder = switch (Analyzer.fold(value)) {
+            case "true", "1" -> true;
+            case "false", "0" -> false;
+            default -> throw invalid(attribute);
+          };
+          clause = withProximity(clause, old -> new Proximity(old.slop(), inOrder));
+        }
         default -> fields.setRangeAttribute(clause, attribute.getKey(), value);
       }
     }
     return weight == 1 || clause.equals(Clause.NONE) ? clause : new Clause.Weighted(clause, weight);
+  }
+
+  private static double atLeast(double min, Map.Entry<String, String> attribute) {
+    double number = Syntax.number(attribute.getValue());
+    if (number < min) {
+      throw invalid(attribute);
+    }
+    return number;
+  }
+
+  private static RefusalException invalid(Map.Entry<String, String> attribute) {
+    return new RefusalException(
+        "ERR Invalid value " + Syntax.quoted(attribute.getValue()) + " for `" + attribute.getKey() + "`");
   }
 
   private static Clause withProximity(Clause clause, UnaryOperator<Proximity> change) {
@@ -178,6 +206,18 @@ public final class QueryParser {
       in.skip();
       return Clause.ALL;
     }
+    return options.dialect() == 1 && seesPlainWord()
+        ? allOf(() -> term(scope), _ -> seesPlainWord())
+        : term(scope);
+  }
+
+  /** Neither a stop word nor a pattern. */
+  private boolean seesPlainWord() {
+    return startsWord(in.peek()) && !in.sees("w'") && !in.sees("ismissing(") && in
+        .lookAhead(() -> !options.analyzer.stopWords().contains(Analyzer.fold(word())) && in.ahead(0) != '*');
+  }
+
+  private Clause term(List<Field> scope) {
     boolean isParameter = in.peek() == '$';
     Term term = in.peek() == '%'
         ? fuzzy()

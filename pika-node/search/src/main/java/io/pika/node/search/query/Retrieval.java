@@ -29,7 +29,16 @@ public record Retrieval(Query query, QueryOptions options, @Nullable Set<Bytes> 
   }
 
   /** A field, hash field, JSON path or distance, and its name in the results. */
-  public record Column(String source, String name) {
+  public record Column(String source, String name, Form form) {
+    /** How a JSON path's matches are loaded. */
+    public enum Form {
+      OF_DIALECT, FIRST_VALUE
+    }
+
+    public Column(String source, String name) {
+      this(source, name, Form.OF_DIALECT);
+    }
+
     /** Reads {@code source [AS name] ...}. */
     public static List<Column> takeAll(Args args, UnaryOperator<String> normalize) {
       List<Column> columns = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.pika.node.search.query;
 import io.pika.node.search.schema.Analyzer;
 import io.pika.node.search.schema.Syntax;
 import io.pika.proxy.protocol.RefusalException;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -64,6 +65,14 @@ public final class TextCursor {
     return found;
   }
 
+  /** Runs a test that may read on, and returns to this position. */
+  boolean lookAhead(BooleanSupplier test) {
+    int before = at;
+    boolean passed = test.getAsBoolean();
+    at = before;
+    return passed;
+  }
+
   public void expect(String token) {
     if (!take(token)) {
       throw expected("`" + token + "`");
@@ -117,8 +126,9 @@ public final class TextCursor {
     return inside;
   }
 
+  /** A backslash before an ASCII letter or digit is no escape, and stays. */
   public static String unescape(String raw) {
-    return raw.indexOf('\\') < 0 ? raw : raw.replaceAll("(?s)\\\\(.)", "$1");
+    return raw.indexOf('\\') < 0 ? raw : raw.replaceAll("\\\\(\\P{Alnum})", "$1");
   }
 
   public RefusalException expected(String what) {

@@ -59,6 +59,14 @@ public record Schema(List<Bytes> words, KeyType keyType, List<Bytes> prefixes, A
         }
         // They shrink Redis's postings. Ours have no positions or frequencies anyway.
         case "NOOFFSETS", "NOFREQS", "NOFIELDS" -> stored.remove(stored.size() - args.remaining() - 1);
+        // It speeds up Redis's negations.
+        case "INDEXALL" -> {
+          if (!args.takeIf("ENABLE") && !args.takeIf("DISABLE")) {
+            throw new RefusalException("ERR INDEXALL takes ENABLE or DISABLE");
+          }
+          int end = stored.size() - args.remaining();
+          stored.subList(end - 2, end).clear();
+        }
         case SKIP_INITIAL_SCAN, "MAXTEXTFIELDS", "NOHL" -> options.add(option);
         default -> throw Syntax.unsupported("index option", word);
       }
