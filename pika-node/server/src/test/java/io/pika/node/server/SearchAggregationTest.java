@@ -111,6 +111,7 @@ class SearchAggregationTest {
             JSON.SET a $ '{"n":10,"g":["x","y"]}' --> OK
             JSON.SET b $ '{"n":9,"g":[]}' --> OK
             FT.AGGREGATE i * GROUPBY 0 REDUCE SUM 1 @n AS s DIALECT 3 --> (1 (s 19))
+            FT.AGGREGATE i * GROUPBY 1 @n SORTBY 1 @n DIALECT 3 --> (2 (n [9]) (n [10]))
             FT.AGGREGATE i * SORTBY 1 @n DIALECT 3 --> (2 (n [9]) (n [10]))
             FT.AGGREGATE i * FILTER @n>9 APPLY upper(@g) AS u APPLY @n/0 AS n DIALECT 3 --> (1 (n inf g [["x","y"]] u X))
             """);
@@ -227,6 +228,8 @@ class SearchAggregationTest {
     assertThat(apply("split('-a-;b c-;--', ';', '-')")).isEqualTo("(a b c)");
     assertThat(apply("format('%s', null)")).isEqualTo("(null)");
     assertThat(apply("matched_terms()")).isEqualTo("ERR Unknown or unsupported function `matched_terms`");
+    Transcript.check(client,
+        "FT.AGGREGATE i * APPLY \"split(',')\" AS g GROUPBY 1 @g REDUCE SUM 1 @t AS s --> (1 (g nil s nan))");
     assertThat(apply("format()")).startsWith("ERR Invalid number of arguments");
   }
 

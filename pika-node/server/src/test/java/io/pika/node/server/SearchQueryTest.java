@@ -113,10 +113,26 @@ class SearchQueryTest {
     Transcript.check(client, """
         FT.CREATE i SCHEMA t TEXT g TAG --> OK
         HSET a t 'ann\\ lee' g 'c:\\dir' --> 2
-        HSET b g a-b --> 1
+        HSET b g a-b t 'red fox' --> 2
+        FT.SEARCH i 'red\\fox' NOCONTENT DIALECT 2 --> (1 b)
         FT.SEARCH i '@g:{"c:\\dir"}' NOCONTENT DIALECT 2 --> (1 a)
         FT.SEARCH i '@g:{c\\:\\\\dir}' NOCONTENT DIALECT 2 --> (1 a)
         FT.SEARCH i '@t:$p | @g:{$q}' PARAMS 4 p 'Ann\\ Lee' q 'a\\-b' NOCONTENT DIALECT 2 --> (2 a b)
+        """);
+  }
+
+  @Test
+  void infiniteBoundsAndTheGapsOfArraysAreThoseOfRedis() throws IOException {
+    Transcript.check(client, """
+        FT.CREATE i SCHEMA n NUMERIC --> OK
+        HSET a n inf --> 1
+        HSET b n -inf --> 1
+        FT.SEARCH i '@n>inf | @n<-inf' DIALECT 2 --> (0)
+        FT.SEARCH i '@n>=inf | @n<=-inf' NOCONTENT DIALECT 2 --> (2 a b)
+        FT.CREATE j ON JSON SCHEMA $.t AS t TEXT --> OK
+        JSON.SET c $ '{"t":["red","fox"]}' --> OK
+        FT.SEARCH j 'red fox' SLOP 98 --> (0)
+        FT.SEARCH j 'red fox' SLOP 99 NOCONTENT --> (1 c)
         """);
   }
 

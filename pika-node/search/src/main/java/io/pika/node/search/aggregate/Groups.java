@@ -6,12 +6,14 @@ import io.pika.node.search.query.Values;
 import io.pika.node.search.schema.RowReader;
 import io.pika.node.search.schema.RowWriter;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The groups of a GROUPBY, in the order of their first rows. A row whose property is a list joins the group of each item. */
 final class Groups implements Accumulator<List<ResultRow>> {
@@ -38,11 +40,19 @@ final class Groups implements Accumulator<List<ResultRow>> {
       return;
     }
     Object value = row.get(step.by().get(key.size()));
-    for (Object item : value instanceof List<?> items ? items : Collections.singleton(value)) {
+    for (Object item : itemsOf(value)) {
       key.add(Optional.ofNullable(item));
       assign(row, key);
       key.removeLast();
     }
+  }
+
+  /** An empty list counts as a missing value. */
+  private static Collection<?> itemsOf(@Nullable Object value) {
+    if (value instanceof List<?> items) {
+      return items.isEmpty() ? Collections.singleton(null) : items;
+    }
+    return Collections.singleton(value);
   }
 
   private Group group(List<Optional<?>> key, Rank member) {

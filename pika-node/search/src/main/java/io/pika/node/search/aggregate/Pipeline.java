@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The steps of FT.AGGREGATE or FT.HYBRID, and the fields that they need. A field of the schema that a step uses is loaded without LOAD, and is
@@ -189,6 +190,7 @@ final class Pipeline {
     pageStep = -1;
     known.retainAll(by);
     reducers.forEach(reducer -> known.add(reducer.name()));
+    reducers.forEach(reducer -> applied.add(reducer.name()));
     steps.add(new Grouping(by, reducers));
   }
 
@@ -214,13 +216,23 @@ final class Pipeline {
       Column column = columns.get(i);
       if (used.contains(column.name())) {
         columns.set(i, new Column(column.source(), column.name(), Column.Form.FIRST_VALUE));
-        if (!isGrouped && !applied.contains(column.name())) {
+        if (known.contains(column.name()) && !applied.contains(column.name())) {
+          keepInGroups(HIDDEN + column.name());
           shown.add(new Column(column.source(), HIDDEN + column.name()));
           steps.add(new Step.Apply(row -> row.rename(HIDDEN + column.name(), column.name())));
         }
       }
     }
     columns.addAll(shown);
+  }
+
+  /** A group gets the value of its first row. */
+  private void keepInGroups(String name) {
+    Reducer first = Reducer.parse(
+        Syntax.argsOf(Stream.of("FIRST_VALUE", "1", name, "AS", name).map(Bytes::of).toList()), each -> each);
+    steps.replaceAll(step -> step instanceof Grouping(List<String> by, List<Reducer> reducers)
+        ? new Grouping(by, Stream.concat(reducers.stream(), Stream.of(first)).toList())
+        : step);
   }
 
   List<Step> steps() {

@@ -95,7 +95,7 @@ final class Reductions {
 
     @Override
     public void write(RowWriter out) {
-      out.number(count).real(sum()).real(min).real(max).real(squares);
+      out.number(count).real(sums.getSum()).real(min).real(max).real(squares);
     }
 
     @Override
@@ -109,7 +109,7 @@ final class Reductions {
     }
 
     double sum() {
-      return sums.getSum();
+      return count == 0 ? Double.NaN : sums.getSum();
     }
 
     double min() {

@@ -13,9 +13,14 @@ final class Bounds {
 
   /** A bound that starts with a parenthesis is exclusive. */
   static Clause range(Field field, String min, String max) {
-    return new Clause.Range(field,
-        min.startsWith("(") ? Math.nextUp(Syntax.number(min.substring(1))) : Syntax.number(min),
-        max.startsWith("(") ? Math.nextDown(Syntax.number(max.substring(1))) : Syntax.number(max));
+    double from = Syntax.number(min.startsWith("(") ? min.substring(1) : min);
+    double to = Syntax.number(max.startsWith("(") ? max.substring(1) : max);
+    if ((min.startsWith("(") && from == Double.POSITIVE_INFINITY)
+        || (max.startsWith("(") && to == Double.NEGATIVE_INFINITY)) {
+      return new Clause.Range(field, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY);
+    }
+    return new Clause.Range(field, min.startsWith("(") ? Math.nextUp(from) : from,
+        max.startsWith("(") ? Math.nextDown(to) : to);
   }
 
   static Clause compared(Field field, String operator, String value) {

@@ -119,7 +119,8 @@ public record DocumentMatch(DocumentRow row, IntPredicate inRange, QueryOptions 
     for (int i = 0; i < values.terms().size(); i++) {
       String word = values.terms().get(i);
       if (word.equals(FieldValues.GAP)) {
-        skipped += GAP_WORDS - 1;
+        // The gap and the next word each take a position anyway.
+        skipped += GAP_WORDS - 2;
       } else if (term.matches(word, budget) || word.equals(stem) || values.stem(i).equals(stem)) {
         positions.set(i + skipped);
       }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * <p>An unquoted stop word is left out, as if it had not been written. No other condition is: one that cannot match makes its intersection empty.
  */
 public final class QueryParser {
-  private static final String SEPARATORS = "#'=+<>!^.,&`/?";
+  private static final String SEPARATORS = "#'=+<>!^.,&`/?\\";
   private static final int MAX_WORDS = 1024;
   private static final int MAX_FUZZINESS = 3;
   /** A number is one word, with its sign and its point. So the minus in {@code model-4} is no negation. */
@@ -64,7 +64,7 @@ public final class QueryParser {
 
   /** Skips the punctuation that only separates words. In dialect 1 that includes single quotes. */
   private int next() {
-    while (SEPARATORS.indexOf(in.peek()) >= 0 && !in.sees("=>") && numberLength() == 0
+    while (SEPARATORS.indexOf(in.peek()) >= 0 && !in.sees("=>") && !in.seesEscape() && numberLength() == 0
         && (options.dialect() == 1 || !in.seesQuote())) {
       in.skip();
     }
@@ -78,7 +78,7 @@ public final class QueryParser {
 
   /** The letter is the one at the cursor. */
   private boolean startsWord(int letter) {
-    return Analyzer.isWordPart(letter) || letter == '\\' || numberLength() > 0;
+    return Analyzer.isWordPart(letter) || in.seesEscape() || numberLength() > 0;
   }
 
   /** A number that has only word characters may be the start of a longer word. */

@@ -85,11 +85,16 @@ public final class TextCursor {
     }
   }
 
+  /** A backslash before an ASCII letter or digit is no escape. */
+  boolean seesEscape() {
+    return ahead(0) == '\\' && !(ahead(1) < 128 && Character.isLetterOrDigit(ahead(1)));
+  }
+
   /** Accepted and escaped characters, with their backslashes. */
   public String raw(IntPredicate accepted) {
     int from = at;
-    while (ahead(0) == '\\' ? ahead(1) >= 0 : ahead(0) >= 0 && accepted.test(ahead(0))) {
-      at += ahead(0) == '\\' ? 2 : 1;
+    while (seesEscape() ? ahead(1) >= 0 : ahead(0) >= 0 && accepted.test(ahead(0))) {
+      at += seesEscape() ? 2 : 1;
     }
     return text.substring(from, at);
   }
@@ -126,7 +131,6 @@ public final class TextCursor {
     return inside;
   }
 
-  /** A backslash before an ASCII letter or digit is no escape, and stays. */
   public static String unescape(String raw) {
     return raw.indexOf('\\') < 0 ? raw : raw.replaceAll("\\\\(\\P{Alnum})", "$1");
   }
