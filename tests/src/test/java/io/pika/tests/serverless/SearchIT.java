@@ -32,6 +32,7 @@ class SearchIT {
     try (RespConnection client = cluster.connect(table)) {
       model.write(client, 400);
       client.call("EVAL", "for i = 1, 3000 do redis.call('SET', KEYS[1] .. i, 1) end", "1", "doc:!{a}");
+      client.call("JSON.SET", "large", "$", largeDocument("0"));
       SearchModel.createIndexes(client);
     }
   }
@@ -41,7 +42,14 @@ class SearchIT {
       model.write(client, 100);
       assertThat(model.check(client, 8)).isGreaterThan(50);
       client.call("PKPATTERNMATCHDEL", "doc:!*");
+      String count = client.call("JSON.NUMINCRBY", "large", ".items[-1]", "1").text();
+      assertThat(client.call("JSON.GET", "large").text().equals(largeDocument(count))).as(count).isTrue();
     }
+  }
+
+  /** It has pages, which a table has to fetch after a wake. */
+  private static String largeDocument(String count) {
+    return "{\"items\":[" + "\"some text\",".repeat(30_000) + count + "]}";
   }
 
   private void run(String path, Map<String, ?> body) {
