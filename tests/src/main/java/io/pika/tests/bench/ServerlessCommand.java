@@ -100,7 +100,9 @@ final class ServerlessCommand extends MeasuringCommand {
             workplace);
         clusters.add(old);
         if (parts.contains(Part.WAKE)) {
-          int count = baselineDeployment == Deployment.DEDICATED ? Math.min(wakes, MAX_BASELINE_WAKES) : wakes;
+          int count = baselineDeployment == Deployment.DEDICATED
+              ? Math.min(wakes, MAX_BASELINE_WAKES)
+              : wakes;
           old.settle();
           results.row("the same wake on the baseline", percentiles(old.activations().wakes(count)), "");
         }

@@ -177,7 +177,8 @@ final class JsonWrites {
     Match child = requireNonNull(match.parent());
     for (Match parent = child.parent(); parent != null; parent = parent.parent()) {
       JsonNode container = parent.value();
-      if ((container.isObject() ? container.path(child.name()) : container.path(child.index())).isMissingNode()) {
+      if ((container.isObject() ? container.path(child.name()) : container.path(child.index()))
+          .isMissingNode()) {
         return true;
       }
       child = parent;
@@ -200,7 +201,8 @@ final class JsonWrites {
     for (Map.Entry<ArrayNode, IntSummaryStatistics> each : indexes.entrySet()) {
       List<JsonNode> elements = JsonArrays.elements(each.getKey());
       int before = elements.size();
-      elements.subList(each.getValue().getMin(), each.getValue().getMax() + 1).removeIf(JsonNode::isMissingNode);
+      elements.subList(each.getValue().getMin(), each.getValue().getMax() + 1)
+          .removeIf(JsonNode::isMissingNode);
       removed += before - elements.size();
     }
     return removed;

@@ -71,7 +71,8 @@ class LargeJsonTest {
   }
 
   private static String shop(int items) {
-    return "{\"list\":" + array(items, LargeJsonTest::item) + ",\"map\":" + object(items, LargeJsonTest::item) + "}";
+    return "{\"list\":" + array(items, LargeJsonTest::item) + ",\"map\":" + object(items, LargeJsonTest::item)
+        + "}";
   }
 
   private static Entry entry(ServedNode of) {
@@ -93,7 +94,8 @@ class LargeJsonTest {
 
   private RespValue onBoth(String... command) throws IOException {
     RespValue reply = client.call(command);
-    assertThat(reply.equals(reference.call(command))).as("the same reply to %.300s: %.300s", List.of(command), reply)
+    assertThat(reply.equals(reference.call(command)))
+        .as("the same reply to %.300s: %.300s", List.of(command), reply)
         .isTrue();
     return reply;
   }
@@ -171,7 +173,8 @@ class LargeJsonTest {
   private static String path(Random random, JsonNode root) {
     StringBuilder path = new StringBuilder("$");
     JsonNode value = root;
-    for (int steps = random.nextInt(10) == 0 ? 0 : random.nextInt(1, 4); steps > 0 && !value.isEmpty(); steps--) {
+    for (int steps = random.nextInt(10) == 0 ? 0 : random.nextInt(1, 4); steps > 0
+        && !value.isEmpty(); steps--) {
       int index = random.nextInt(value.size());
       if (random.nextInt(8) == 0) {
         path.append(List.of("[*]", "[1:900:7]", "[-1,0,-1]", "..k2", "[?(@>500)]").get(random.nextInt(5)));
@@ -197,7 +200,8 @@ class LargeJsonTest {
       case 6 -> new String[]{"JSON.ARRINSERT", "j", path, index, value, "2"};
       case 7 -> new String[]{"JSON.ARRPOP", "j", path, index};
       case 8 -> new String[]{"JSON.ARRTRIM", "j", path, index, Integer.toString(random.nextInt(-400, 400))};
-      case 9 -> new String[]{"JSON.MERGE", "j", path, "{\"k0\":null,\"k2\":{\"k3\":" + value + "},\"k900\":1}"};
+      case 9 ->
+        new String[]{"JSON.MERGE", "j", path, "{\"k0\":null,\"k2\":{\"k3\":" + value + "},\"k900\":1}"};
       case 10 -> new String[]{"JSON.CLEAR", "j", path};
       case 11 -> new String[]{"JSON.NUMINCRBY", "j", path + (hasManyMatches ? "" : "..*"), "991"};
       case 12 -> new String[]{"JSON.STRAPPEND", "j", path, "\"x\""};
@@ -230,7 +234,8 @@ class LargeJsonTest {
   @Test
   void theLimitsHoldForTheWholeDocument() throws IOException {
     String text = "\"" + "x".repeat(6 << 20) + "\"";
-    onBoth("JSON.SET", "j", "$", "{\"a\":" + array(300_000, _ -> "1") + ",\"s\":" + text + ",\"t\":" + text + "}");
+    onBoth("JSON.SET", "j", "$",
+        "{\"a\":" + array(300_000, _ -> "1") + ",\"s\":" + text + ",\"t\":" + text + "}");
     assertThat(onBoth("JSON.SET", "j", "$.b", array(200_000, _ -> "1")).text()).contains("JSON values");
     assertThat(onBoth("JSON.SET", "j", "$.a[7]", text).text()).contains("longer than");
     assertThat(onBoth("JSON.SET", "j", "$.a[0:300000:5000]", text).text()).contains("longer than");
@@ -253,7 +258,8 @@ class LargeJsonTest {
 
   @Test
   void itIsAKeyLikeAnyOtherDocument() throws IOException {
-    onBoth("FT.CREATE", "i", "ON", "JSON", "PREFIX", "1", "j", "SCHEMA", "$.map.k900.n", "AS", "n", "NUMERIC");
+    onBoth("FT.CREATE", "i", "ON", "JSON", "PREFIX", "1", "j", "SCHEMA", "$.map.k900.n", "AS", "n",
+        "NUMERIC");
     onBoth("JSON.SET", "j", "$", shop(1000));
     Transcript.check(client, """
         EXPIREAT j 4000000000 --> 1
@@ -294,12 +300,15 @@ class LargeJsonTest {
     assertThat(entry.type() + " " + entry.head().size() + " " + hex.formatHex(entry.head().own()))
         .isEqualTo("10 80027 01" + "00000006" + "00000006" + "00000007");
     String longPage = "00009c43" + "00000001" + "22" + "78".repeat(40_000) + "22";
-    assertThat(rows().stream().map(hex::formatHex).map(row -> row.equals(longPage) ? "long" : row)).containsExactly(
-        "00000002" + "00000001" + "00000000" + "00000001" + "7b" + "00000004000000011576" + "00000005000000003e2e"
-            + "000000060000000166e5",
-        "long", "long",
-        "00000006" + "00000001" + "2261223a31",
-        "00000006" + "00000001" + "00000000" + "00000005" + "2262223a5b" + "0000000200000001" + "0000000300000001",
-        "00000008" + "00000002" + "2263223a5b325d");
+    assertThat(rows().stream().map(hex::formatHex).map(row -> row.equals(longPage) ? "long" : row))
+        .containsExactly(
+            "00000002" + "00000001" + "00000000" + "00000001" + "7b" + "00000004000000011576"
+                + "00000005000000003e2e"
+                + "000000060000000166e5",
+            "long", "long",
+            "00000006" + "00000001" + "2261223a31",
+            "00000006" + "00000001" + "00000000" + "00000005" + "2262223a5b" + "0000000200000001"
+                + "0000000300000001",
+            "00000008" + "00000002" + "2263223a5b325d");
   }
 }

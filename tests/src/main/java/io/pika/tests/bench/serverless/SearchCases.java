@@ -94,7 +94,8 @@ public record SearchCases(TenantCluster cluster, Optional<TenantCluster> baselin
     }
     besideBaseline("one client", Database.MAIN, "1MB", "1KB").measure("changing one number",
         side -> Traffic
-            .serial("JSON.NUMINCRBY " + (side.name().equals("1KB") ? "1KB $.item10" : "1MB $.item9000") + ".n 1"),
+            .serial(
+                "JSON.NUMINCRBY " + (side.name().equals("1KB") ? "1KB $.item10" : "1MB $.item9000") + ".n 1"),
         1, 1);
   }
 

@@ -54,7 +54,8 @@ public final class KeySize {
     CollectionHead head = entry.head();
     Elements elements = keys.elements(head.id());
     return own + fieldExpiries(head) + switch (entry.type()) {
-      case Entry.PAGED_STRING, Entry.BLOOM, Entry.PAGED_JSON -> rowBytes == 0 ? head.size() : pages(elements, head.size());
+      case Entry.PAGED_STRING, Entry.BLOOM, Entry.PAGED_JSON ->
+        rowBytes == 0 ? head.size() : pages(elements, head.size());
       case Entry.LIST -> rows(elements, ALL, ListNames.ELEMENTS_TO, head.size());
       case Entry.ZSET -> (elements.isPacked() ? 1 : 2) // once more by score
           * rows(elements, SortedSet.MEMBERS_FROM, SortedSet.MEMBERS_TO, head.size());

@@ -26,8 +26,7 @@ final class Container {
   static final class Segment {
     final Part part;
     /** Null until they are used. */
-    @Nullable
-    JsonNode children;
+    @Nullable JsonNode children;
 
     Segment(Part part) {
       this.part = part;

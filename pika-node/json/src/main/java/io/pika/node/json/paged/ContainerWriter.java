@@ -87,7 +87,8 @@ final class ContainerWriter {
       hash.putShort(0, Part.hash(quoted, 0, quoted.length));
       opening = append(quoted, ':');
     }
-    new ContainerWriter(child, level + 1, reader, changes).write(append(opening, child.node.isObject() ? '{' : '['));
+    new ContainerWriter(child, level + 1, reader, changes)
+        .write(append(opening, child.node.isObject() ? '{' : '['));
     parts.add(new Part(child.row, 0, hash, 0));
   }
 

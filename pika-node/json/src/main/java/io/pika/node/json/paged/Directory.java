@@ -11,6 +11,7 @@ import java.util.List;
  *
  * @param opening the text before the first child, such as {@code "items":[}
  */
+@SuppressWarnings("ArrayRecordComponent") // Directories are never compared.
 record Directory(byte[] opening, List<Part> parts, List<Integer> rows) {
   private static final byte[] NO_OPENING = {};
 
@@ -91,6 +92,6 @@ record Directory(byte[] opening, List<Part> parts, List<Integer> rows) {
         2 * Integer.BYTES + opening.length + bytes(parts));
     out.putInt(next).putInt(opening.length).put(opening);
     parts.forEach(part -> part.write(out));
-    return new Row(out.array());
+    return new Row(out);
   }
 }

@@ -48,7 +48,8 @@ public final class PagedDocument {
     CollectionHead stored = entry.head();
     ByteBuffer own = ByteBuffer.wrap(stored.own());
     if (own.get() != FORMAT) {
-      throw new IllegalStateException("paged JSON format " + own.get(0) + " needs a newer version of the node");
+      throw new IllegalStateException(
+          "paged JSON format " + own.get(0) + " needs a newer version of the node");
     }
     this.keys = keys;
     head = new Head(stored.id(), stored.size(), own.getInt(), own.getInt(), own.getInt());

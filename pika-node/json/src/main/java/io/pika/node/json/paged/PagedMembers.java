@@ -65,7 +65,8 @@ final class PagedMembers extends AbstractMap<String, JsonNode> {
 
   @Override
   public @Nullable JsonNode get(@Nullable Object key) {
-    return key instanceof String name && pageOf(name) instanceof ObjectNode page ? page.get(name) : null;
+    ObjectNode page = key instanceof String name ? pageOf(name) : null;
+    return page == null ? null : page.get((String) key);
   }
 
   @Override
@@ -81,12 +82,13 @@ final class PagedMembers extends AbstractMap<String, JsonNode> {
 
   @Override
   public @Nullable JsonNode remove(@Nullable Object key) {
-    if (key instanceof String name && pageOf(name) instanceof ObjectNode page) {
-      pages.remove(name);
-      size--;
-      return page.remove(name);
+    ObjectNode page = key instanceof String name ? pageOf(name) : null;
+    if (page == null) {
+      return null;
     }
-    return null;
+    pages.remove(key);
+    size--;
+    return page.remove((String) key);
   }
 
   @Override

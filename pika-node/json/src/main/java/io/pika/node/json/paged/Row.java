@@ -21,6 +21,12 @@ final class Row {
     this.bytes = bytes;
   }
 
+  /** Takes a filled buffer from {@link #allocate}. */
+  @SuppressWarnings("ByteBufferBackingArray")
+  Row(ByteBuffer filled) {
+    this(filled.array());
+  }
+
   static ByteBuffer allocate(int textBytes, int values, int contentBytes) {
     return ByteBuffer.allocate(HEADER_BYTES + contentBytes).putInt(textBytes).putInt(values);
   }

@@ -115,7 +115,7 @@ final class TextSplitter {
     Part finish(int to, int valuesAfter) {
       int number = changes.newNumber();
       changes.add(number, new Row(Row.allocate(to - from + 1, valuesAfter - valuesBefore, to - from)
-          .put(text, from, to - from).array()));
+          .put(text, from, to - from)));
       Part part = new Part(number, children, popHashes(), 0);
       children = 0;
       return part;
