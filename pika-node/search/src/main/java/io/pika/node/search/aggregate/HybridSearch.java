@@ -99,9 +99,8 @@ public final class HybridSearch {
     } else if (pipeline.isWholeDocument()) {
       // A search without RETURN gives a hash's fields under their own names.
       for (Column column : columns) {
-        String stored = schema.field(column.source()) instanceof Field field
-            ? field.identifier()
-            : column.source();
+        Field field = schema.field(column.source());
+        String stored = field == null ? column.source() : field.identifier();
         if (!stored.equals(column.name())) {
           throw new RefusalException(
               "ERR LOAD * cannot rename " + Syntax.quoted(stored) + "; name the fields");
@@ -136,7 +135,11 @@ public final class HybridSearch {
     return options;
   }
 
-  /** @param search runs an FT.SEARCH with these arguments after the index's name, and returns its hits in order */
+  /**
+   * Runs both searches and the steps.
+   *
+   * @param search runs an FT.SEARCH with these arguments after the index's name, and returns its hits in order
+   */
   public AggregateResult run(Function<List<Bytes>, List<Hit>> search, SearchBudget budget) {
     Map<Bytes, ResultRow> rows = new LinkedHashMap<>();
     int rank = 0;

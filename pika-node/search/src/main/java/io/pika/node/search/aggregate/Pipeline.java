@@ -116,7 +116,8 @@ final class Pipeline {
         unresolved.add(name);
       } else {
         columns.add(new Column(name, name));
-        if (schema.field(name) instanceof Field field && field.isNormalized() && !isWholeDocument) {
+        Field field = schema.field(name);
+        if (field != null && field.isNormalized() && !isWholeDocument) {
           folded.add(name);
         }
       }
@@ -203,7 +204,8 @@ final class Pipeline {
     }
     numeric.addAll(yielded);
     for (Column column : columns) {
-      if (schema.field(column.source()) instanceof Field field && field.type() == Field.Type.NUMERIC) {
+      Field field = schema.field(column.source());
+      if (field != null && field.type() == Field.Type.NUMERIC) {
         numeric.add(column.name());
       }
     }

@@ -56,7 +56,7 @@ final class TimeParser {
       char letter = pattern.charAt(next++);
       if (Character.isWhitespace(letter)) {
         skipSpaces();
-      } else if (!(letter == '%' && next < pattern.length()
+      } else if (!((letter == '%' && next < pattern.length())
           ? convert(pattern.charAt(next++))
           : word("" + letter))) {
         return false;

@@ -78,7 +78,8 @@ public final class Highlighting {
     Schema schema = retrieval.options().schema;
     String source = retrieval.columns().stream().filter(column -> column.name().equals(shownName))
         .map(Column::source).findFirst().orElse(shownName);
-    return schema.field(source) instanceof Field named
+    Field named = schema.field(source);
+    return named != null
         ? named
         : schema.fields().stream()
             .filter(field -> field.type() == Field.Type.TEXT && field.identifier().equals(source)).findFirst()
