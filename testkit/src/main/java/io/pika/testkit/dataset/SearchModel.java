@@ -124,6 +124,8 @@ public final class SearchModel {
         compare(client, index, filter.query, "SORTBY n", matches.stream()
             .sorted(Comparator.comparingInt(
                 each -> each.number.isEmpty() ? Integer.MAX_VALUE : Integer.parseInt(each.number))));
+        expect(index + " count of " + filter.query, List.of(new RespValue.Int(matches.size())),
+            client.call("FT.SEARCH", index, filter.query, "DIALECT", "2", "LIMIT", "0", "0").items());
         String near = vector();
         compare(client, index, "(" + filter.query + ")=>[KNN 3 @v $near]", "PARAMS 2 near " + near,
             matches.stream()

@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -146,6 +147,36 @@ class FormatUpgradeIT {
     // The compute node forgets what it has read from the old layer.
     suspend(RESTORED);
     verifyLargeTable(IntStream.range(0, LARGE_KEYS));
+  }
+
+  @Test
+  void documentsAndIndexesAnswerTheSameWhileTheyConvertAcrossAKill() throws Exception {
+    Launcher released = startRelease(ReleasedBuild.safeguards());
+    ReleasedIndexes indexes;
+    try (RespConnection client = connect(TENANT)) {
+      indexes = new ReleasedIndexes(client);
+    }
+    released.succeed("down");
+    pika.succeed("up");
+    ProcessHandle server = pika.processes().getFirst();
+    try (RespConnection client = connect(TENANT)) {
+      indexes.verifyAndWrite(client);
+      long before = ReleasedIndexes.rowsOfTopTen(client);
+      finalizeUpgrade();
+      await("the conversion has begun", () -> ReleasedIndexes.rowsOfTopTen(client) < before * 95 / 100);
+      server.destroyForcibly();
+    }
+    await("the server has ended", () -> !server.isAlive());
+
+    pika.succeed("up");
+    try (RespConnection client = connect(TENANT)) {
+      assertThat(ReleasedIndexes.rowsOfTopTen(client)).as("the conversion is unfinished")
+          .isGreaterThan(ReleasedIndexes.MATCHES);
+      indexes.verifyAndWrite(client);
+      TestCluster.await("the conversion has ended", Duration.ofMinutes(3),
+          () -> ReleasedIndexes.rowsOfTopTen(client) < ReleasedIndexes.MATCHES / 2);
+      indexes.verifyAndWrite(client);
+    }
   }
 
   /** A backup has a single layer, and so has the table that is restored from it. */

@@ -73,6 +73,9 @@ final class TableWideCommands implements MeterBinder {
     FunctionCounter.builder("pika.search.document.updates", indexer, SlotIndexer::updates)
         .description("Documents indexed by writes and backfills in the slots that this node leads")
         .register(registry);
+    FunctionCounter.builder("pika.search.document.conversions", indexer, SlotIndexer::conversions)
+        .description("Documents whose text postings were converted to blocks in the background")
+        .register(registry);
     Gauge.builder("pika.search.vector.cache.bytes", indexer.cells(), CellCache::bytes)
         .description("Heap used by the cached vectors of approximate indexes").register(registry);
     FunctionCounter.builder("pika.search.vector.cache.misses", indexer.cells(), CellCache::loadedRows)

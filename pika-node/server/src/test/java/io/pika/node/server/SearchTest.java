@@ -236,7 +236,7 @@ class SearchTest {
     assertThat(found).isGreaterThanOrEqualTo(190);
     assertThat(client.call("PKCOST").number()).isBetween(10L, 20L);
     client.call("PKPATTERNMATCHDEL", "k*");
-    assertThat(rows(1)).as("the counters and the stamp of the centroids").hasSize(2);
+    assertThat(rows(node, 1, 1)).as("the counters and the stamp of the centroids").hasSize(2);
   }
 
   @ParameterizedTest
@@ -260,7 +260,7 @@ class SearchTest {
           "v", HexFormat.of().formatHex(vector));
       documents.put(Bytes.of(key.getBytes(StandardCharsets.UTF_8)), 150L + 2L * words.length());
     }
-    long stored = rows(1).stream().mapToLong(row -> Elements.ROW_BYTES + row.length() / 2).sum();
+    long stored = rows(node, 1, 1).stream().mapToLong(row -> Elements.ROW_BYTES + row.length() / 2).sum();
     long estimate = node.executor().oneSlot().run(1, 0, 1,
         (_, keys) -> node.executor().store().indexBytes(keys, documents));
     assertThat(estimate).isCloseTo(stored, withinPercentage(20));
@@ -271,8 +271,8 @@ class SearchTest {
         "2", "q", vector).items();
   }
 
-  private List<String> rows(long collection) {
-    return node.executor().oneSlot().run(1, 0, 1, (_, keys) -> {
+  static List<String> rows(ServedNode node, int table, long collection) {
+    return node.executor().oneSlot().run(table, 0, 1, (_, keys) -> {
       List<String> rows = new ArrayList<>();
       try (ElementWalk walk = keys.elements(collection).walk(new byte[0], null)) {
         while (walk.next()) {
@@ -284,17 +284,7 @@ class SearchTest {
   }
 
   @Test
-  void theStoredFormatIsFixed() throws IOException {
-    Transcript.check(client, """
-        SELECT 1 --> OK
-        FT.CREATE i SCHEMA t TEXT n NUMERIC v VECTOR HNSW 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2 --> OK
-        HSET k t Dogs n 2 v A --> 3
-        """);
-    assertThat(rows(1)).filteredOn(row -> !row.startsWith("7302=")).containsExactly("61=0101040000",
-        "630200000000=7f3f03060c45840800",
-        "646b=00bfe00301031104646f67730104646f67730103646f6700050000000140130f396537626233613966386133373131000000",
-        "650200000000=0100", "6c026b=00", "6e01c0000000000000006b=", "7102000000006b=7f3f03060c45840800",
-        "7400646f67006b=", "7400646f6773006b=", "76026b=00008242");
+  void theCatalogsFormatIsFixed() {
     byte[] catalog = HexFormat.of()
         .parseHex("0107" + "010109016903" + "06534348454d41" + "0174" + "03544147" + "0101610169");
     assertThat(Catalog.decode(catalog).find("a").orElseThrow().schema().fields()).hasSize(1);

@@ -103,6 +103,11 @@ record DerivedWrites(Batch batch, SlotView view) {
     return Arrays.equals(Layout.userKeyOfExpiry(listing), BACKFILL);
   }
 
+  boolean isBackfillRequested() {
+    DocumentIndexer indexer = batch.store.indexer;
+    return indexer != null && indexer.isBackfillRequested(view);
+  }
+
   /** Runs one step, and schedules the next if there is one. */
   void backfill() {
     if (hasIndexes() && requireNonNull(batch.store.indexer).backfill(view)) {

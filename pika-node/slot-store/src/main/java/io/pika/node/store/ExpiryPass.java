@@ -57,8 +57,9 @@ final class ExpiryPass {
     long keysBefore = slot.keys();
     next = Math.min(next, expireAll(due, strays));
     slot.clearExpirySchedule();
-    if (due.stream().anyMatch(DerivedWrites::isBackfill)) {
-      new DerivedWrites(batch, view).backfill();
+    DerivedWrites derived = new DerivedWrites(batch, view);
+    if (due.stream().anyMatch(DerivedWrites::isBackfill) || derived.isBackfillRequested()) {
+      derived.backfill();
     }
     if (strays != null && !deleteStrays(strays)) {
       next = view.nowMs();

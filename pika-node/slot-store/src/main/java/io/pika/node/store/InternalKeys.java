@@ -122,6 +122,24 @@ public final class InternalKeys {
     new DerivedWrites(batch, view).backfill();
   }
 
+  /** Has the expirer look at this slot soon. It writes nothing. */
+  public void wakeExpirer() {
+    batch.due(view.state(), view.nowMs());
+  }
+
+  /** The first keys that are due in the expiry index. Whatever has expired and is still stored is in one of them. */
+  public List<byte[]> dueKeys(int limit) {
+    List<byte[]> keys = new ArrayList<>();
+    try (SlotCursor cursor = new SlotCursor(batch.meter(), view.state(), batch.reader(view.state()),
+        Layout.EXPIRY_FROM, Layout.EXPIRY_TO)) {
+      cursor.seek(view.state().firstExpiry(batch.epoch));
+      while (keys.size() < limit && cursor.next() && Layout.dueOf(cursor.key()) <= view.nowMs()) {
+        keys.add(Layout.userKeyOfExpiry(cursor.key()));
+      }
+    }
+    return keys;
+  }
+
   /** Tells the slot's own keys from orphaned ones. Empty if it has no orphans. */
   public Optional<Predicate<byte[]>> ownKeysAfterSplit() {
     int slot = view.slot();

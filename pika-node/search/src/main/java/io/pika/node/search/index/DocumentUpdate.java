@@ -16,11 +16,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the difference between a key's stored rows and its current value. */
-record DocumentUpdate(IndexRows index, Centroids.Loader centroids, Bytes key) {
+/**
+ * Writes the difference between a key's stored rows and its current value.
+ *
+ * @param text null unless the index has posting blocks
+ */
+record DocumentUpdate(IndexRows index, Centroids.Loader centroids, @Nullable TextWriter text, Bytes key) {
   private static final DocumentRow ABSENT = new DocumentRow(0, 0, 0, List.of());
   private static final byte[] NO_VALUE = {};
-  /** Every posting repeats the key. */
+  /** A posting that is a row repeats the key. */
   private static final int MAX_KEY_BYTES = 1024;
   private static final int MAX_POSTING_BYTES = 2 << 20;
   private static final int POSTING_OVERHEAD_BYTES = 64;
@@ -36,15 +40,23 @@ record DocumentUpdate(IndexRows index, Centroids.Loader centroids, Bytes key) {
       failure = List.of(unfit.reply().text().replaceFirst("^ERR ", ""),
           new String(key.array(), 0, Math.min(key.size(), MAX_KEY_BYTES), UTF_8));
     }
-    byte[] encoded = current == null ? null : current.encode();
+    DocumentRow before = stored == null ? ABSENT : DocumentRow.decode(stored);
+    byte[] encoded = current == null ? null : current.withNumber(before.number()).encode();
     if (Arrays.equals(stored, encoded) && failure.isEmpty()) {
       return;
     }
-    DocumentRow before = stored == null ? ABSENT : DocumentRow.decode(stored);
     DocumentRow after = Objects.requireNonNullElse(current, ABSENT);
     long records = 0;
+    if (text != null) {
+      TextWriter.Result result = text.update(key, stored == null ? null : before, current);
+      records = result.addedPostings();
+      if (result.number() != before.number() && current != null) {
+        encoded = current.withNumber(result.number()).encode();
+      }
+    }
     for (Field field : index.schema().fields()) {
-      if (!field.has(Field.Option.NOINDEX) && !Arrays.equals(before.encoded(field), after.encoded(field))) {
+      if (!field.has(Field.Option.NOINDEX) && !(text != null && TextState.hasBlocks(field))
+          && !Arrays.equals(before.encoded(field), after.encoded(field))) {
         records += field.type() == Field.Type.VECTOR
             ? updateVector(field, before, after, analysis)
             : updatePostings(field, before, after);

@@ -9,6 +9,7 @@ import io.pika.node.store.api.KeySpace;
 import io.pika.proxy.protocol.RefusalException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One index in one slot, under the slot's lock. */
@@ -30,6 +31,12 @@ public record IndexRows(KeySpace slot, Schema schema, Elements rows) {
 
   byte @Nullable [] storedRow(Bytes key) {
     return rows.get(RowNames.join(RowNames.documents(), key.array()));
+  }
+
+  /** Also of a document that has expired. */
+  public Optional<Long> numberOf(Bytes key) {
+    return Optional.ofNullable(storedRow(key)).map(row -> DocumentRow.decode(row).number())
+        .filter(number -> number != DocumentRow.NO_NUMBER);
   }
 
   /** Null if the key is not indexed, or has expired. */

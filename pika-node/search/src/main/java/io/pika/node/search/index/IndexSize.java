@@ -1,11 +1,16 @@
 package io.pika.node.search.index;
 
 import static io.pika.node.store.api.Elements.ROW_BYTES;
+import static java.util.Objects.requireNonNull;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.node.hash.MurmurHash64;
 import io.pika.node.search.schema.Field;
 import io.pika.node.search.schema.VectorSpec;
 import io.pika.node.store.api.CacheMissException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +38,10 @@ record IndexSize(IndexRows index) {
         passed %= stride;
       }
     }
-    CacheMissException.forEach(weights.keySet(), index::storedRow);
-    return Math.round(weights.entrySet().stream()
-        .mapToDouble(sample -> sample.getValue() * (double) of(sample.getKey())).sum());
+    DoubleSummaryStatistics bytes = new DoubleSummaryStatistics();
+    CacheMissException.forEach(weights.entrySet(),
+        sample -> bytes.accept(sample.getValue() * (double) of(sample.getKey())));
+    return Math.round(bytes.getSum());
   }
 
   private long of(Bytes key) {
@@ -46,14 +52,34 @@ record IndexSize(IndexRows index) {
     DocumentRow row = DocumentRow.decode(stored);
     long perRow = (long) ROW_BYTES + key.size();
     long bytes = perRow + RowNames.documents().length + stored.length;
+    boolean isNumbered = row.number() != DocumentRow.NO_NUMBER;
+    List<Bytes> inBlocks = new ArrayList<>();
     for (Field field : index.schema().fields()) {
-      if (row.has(field) && !field.has(Field.Option.NOINDEX)) {
+      if (isNumbered && TextState.hasBlocks(field)) {
+        inBlocks.addAll(DocumentUpdate.postings(field, row));
+      } else if (row.has(field) && !field.has(Field.Option.NOINDEX)) {
         bytes += field.type() == Field.Type.VECTOR
             ? ofVector(field, perRow)
             : DocumentUpdate.postings(field, row).stream().mapToLong(prefix -> perRow + prefix.size()).sum();
       }
     }
-    return bytes;
+    return isNumbered
+        ? bytes + perRow + RowNames.keyOfNumber(0).length + shareOfBlocks(inBlocks, row.number())
+        : bytes;
+  }
+
+  /** The documents of a block have equal shares of it. */
+  private long shareOfBlocks(List<Bytes> terms, long number) {
+    long segment = number / PostingBlock.SEGMENT_DOCUMENTS;
+    List<Bytes> sample = terms.stream().sorted(Comparator.comparingLong(term -> MurmurHash64.of(term.array(), 0)))
+        .limit(SAMPLES).toList();
+    DoubleSummaryStatistics shares = new DoubleSummaryStatistics();
+    CacheMissException.forEach(sample, term -> {
+      byte[] name = RowNames.block(term.array(), segment);
+      byte[] block = requireNonNull(index.rows().get(name));
+      shares.accept((double) (ROW_BYTES + name.length + block.length) / new PostingBlock(segment, block).size());
+    });
+    return Math.round(shares.getAverage() * terms.size());
   }
 
   /** An approximate index also stores the quantized vector, and the number of its cell. */

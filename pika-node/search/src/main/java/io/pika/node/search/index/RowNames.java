@@ -29,6 +29,14 @@ public final class RowNames {
     return new byte[]{'d'};
   }
 
+  static byte[] textState() {
+    return new byte[]{'w'};
+  }
+
+  public static byte[] keyOfNumber(long number) {
+    return ByteBuffer.allocate(1 + Long.BYTES).put((byte) 'k').putLong(number).array();
+  }
+
   static byte[] ofField(char kind, Field field) {
     return new byte[]{(byte) kind, (byte) field.number()};
   }
@@ -53,6 +61,26 @@ public final class RowNames {
 
   public static byte[] term(Field field, String term) {
     return join(termsFrom(field, term), new byte[1]);
+  }
+
+  /** Whether no other term has the same {@link #term}. */
+  public static boolean hasOwnPostings(String term) {
+    return term.getBytes(UTF_8).length < MAX_TERM_BYTES && term.chars().allMatch(letter -> letter > 1);
+  }
+
+  /** The prefix of the blocks of a {@link #term} or of {@link #termsFrom}. */
+  public static byte[] blocks(byte[] terms) {
+    byte[] prefix = terms.clone();
+    prefix[0] = 'p';
+    return prefix;
+  }
+
+  static byte[] block(byte[] term, long segment) {
+    return ByteBuffer.allocate(term.length + Long.BYTES).put(blocks(term)).putLong(segment).array();
+  }
+
+  public static long segmentOf(byte[] block) {
+    return ByteBuffer.wrap(block).getLong(block.length - Long.BYTES);
   }
 
   public static byte[] number(Field field, double number) {

@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Maintains the indexes of all slots of a node. It holds only caches; all state is in the slots. Thread-safe. */
@@ -30,6 +31,7 @@ public final class SlotIndexer implements DocumentIndexer {
   private static final int BACKFILL_WORK = 20_000;
   /** The heap of a parsed catalog, relative to its stored size. */
   private static final int PARSED_FACTOR = 32;
+  private static final int MAX_REQUESTED_CONVERSIONS = 4096;
 
   private final Cache<Bytes, Catalog> catalogs = Caffeine.newBuilder().executor(Runnable::run)
       .maximumWeight(Runtime.getRuntime().maxMemory() / 64)
@@ -37,6 +39,16 @@ public final class SlotIndexer implements DocumentIndexer {
   private final Centroids.Loader centroids = new Centroids.Loader();
   private final CellCache cells;
   private final LongAdder updates = new LongAdder();
+  private final LongAdder conversions = new LongAdder();
+  /** A request that is forgotten is repeated by the next query. */
+  private final Cache<SlotId, Boolean> requestedConversions = Caffeine.newBuilder().executor(Runnable::run)
+      .maximumSize(MAX_REQUESTED_CONVERSIONS).build();
+
+  private record SlotId(int table, int slot) {
+    SlotId(KeySpace keys) {
+      this(keys.table(), keys.slot());
+    }
+  }
 
   public SlotIndexer(CellCache cells) {
     this.cells = cells;
@@ -53,6 +65,11 @@ public final class SlotIndexer implements DocumentIndexer {
   /** How often a document was compared with its rows. */
   public long updates() {
     return updates.sum();
+  }
+
+  /** How many documents the background conversion has moved into posting blocks. */
+  public long conversions() {
+    return conversions.sum();
   }
 
   public Catalog catalog(KeySpace slot) {
@@ -72,8 +89,7 @@ public final class SlotIndexer implements DocumentIndexer {
     for (Catalog.Index index : catalog(slot).indexes()) {
       List<Bytes> covered = keys.stream().filter(key -> index.schema().covers(key.array())).toList();
       IndexRows rows = new IndexRows(slot, index);
-      prefetch(rows, covered);
-      covered.forEach(key -> updateOne(rows, key));
+      updateWhile(rows, covered, () -> true);
     }
   }
 
@@ -83,9 +99,22 @@ public final class SlotIndexer implements DocumentIndexer {
     }
   }
 
-  private void updateOne(IndexRows rows, Bytes key) {
-    new DocumentUpdate(rows, centroids, key).run();
-    updates.increment();
+  /** Returns how many of the keys it has updated. */
+  private int updateWhile(IndexRows rows, List<Bytes> keys, BooleanSupplier goesOn) {
+    if (keys.isEmpty()) {
+      return 0;
+    }
+    prefetch(rows, keys);
+    TextWriter text = TextState.of(rows).map(state -> new TextWriter(rows, state)).orElse(null);
+    int done = 0;
+    for (; done < keys.size() && goesOn.getAsBoolean(); done++) {
+      new DocumentUpdate(rows, centroids, text, keys.get(done)).run();
+    }
+    if (text != null) {
+      text.finish();
+    }
+    updates.add(done);
+    return done;
   }
 
   @Override
@@ -110,14 +139,37 @@ public final class SlotIndexer implements DocumentIndexer {
     }
   }
 
+  /** Asks for the conversion of a slot's indexes to posting blocks. The caller then wakes the expirer for that slot. */
+  public void requestConversion(KeySpace slot) {
+    requestedConversions.put(new SlotId(slot), true);
+  }
+
+  @Override
+  public boolean isBackfillRequested(KeySpace slot) {
+    return requestedConversions.getIfPresent(new SlotId(slot)) != null;
+  }
+
   @Override
   public boolean backfill(KeySpace slot) {
     List<IndexRows> unfinished = catalog(slot).indexes().stream().map(index -> new IndexRows(slot, index))
-        .filter(rows -> rows.keysToBackfill() > 0).toList();
-    if (!unfinished.isEmpty()) {
-      backfillPage(unfinished.getLast());
-    }
-    return unfinished.stream().anyMatch(rows -> rows.keysToBackfill() > 0);
+        .filter(SlotIndexer::hasBackgroundWork).toList();
+    // A backfill comes first, because results are incomplete until it ends.
+    unfinished.reversed().stream().filter(rows -> rows.keysToBackfill() > 0).findFirst()
+        .ifPresentOrElse(this::backfillPage, () -> unfinished.stream().limit(1).forEach(this::convertPage));
+    boolean hasMore = unfinished.stream().anyMatch(SlotIndexer::hasBackgroundWork);
+    requestedConversions.invalidate(new SlotId(slot));
+    return hasMore;
+  }
+
+  private static boolean hasBackgroundWork(IndexRows index) {
+    return index.keysToBackfill() > 0 || TextState.of(index).filter(text -> text.unconverted() > 0).isPresent();
+  }
+
+  private void convertPage(IndexRows index) {
+    TextWriter text = new TextWriter(index, TextState.of(index).orElseThrow());
+    int converted = text.convertPage();
+    text.finish();
+    conversions.add(converted);
   }
 
   private void backfillPage(IndexRows index) {
@@ -132,12 +184,9 @@ public final class SlotIndexer implements DocumentIndexer {
           (key, _) -> index.schema().covers(key) && keys.add(Bytes.of(key)));
       next = stop == null ? null : firstCovered(index.schema(), stop);
     }
-    prefetch(index, keys);
-    int done = 0;
     CountedWork slot = new CountedWork(index.slot());
-    for (; done < keys.size() && slot.spent < BACKFILL_WORK; done++) {
-      updateOne(new IndexRows(slot, index.schema(), index.rows()), keys.get(done));
-    }
+    int done = updateWhile(new IndexRows(slot, index.schema(), index.rows()), keys,
+        () -> slot.spent < BACKFILL_WORK);
     saveCursor(index, visited + done, done < keys.size() ? keys.get(done) : next);
   }
 

@@ -11,9 +11,11 @@ import io.pika.node.search.index.IndexRows;
 import io.pika.node.search.index.IndexState;
 import io.pika.node.search.index.RowNames;
 import io.pika.node.search.index.SlotIndexer;
+import io.pika.node.search.index.TextState;
 import io.pika.node.search.query.SearchBudget;
 import io.pika.node.search.schema.Catalog;
 import io.pika.node.search.schema.Field;
+import io.pika.node.search.schema.Schema;
 import io.pika.node.store.Batch;
 import io.pika.node.store.InternalKeys;
 import io.pika.node.store.api.CacheMissException;
@@ -31,11 +33,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one slot's index page by page. It holds the slot's lock only while it copies a page, so writes go on during a query. */
 final class IndexReader {
-  private static final int PAGE_ROWS = 1024;
+  static final int PAGE_ROWS = 1024;
   private static final int PAGE_BYTES = 512 << 10;
   private static final int PAGE_KEYS = 256;
 
@@ -56,7 +59,8 @@ final class IndexReader {
     }
   }
 
-  private record Opened(IndexState state, Optional<Predicate<byte[]>> ownKeys, SearchBudget budget) {}
+  private record Opened(Schema schema, IndexState state, Optional<TextState> text,
+      Optional<Predicate<byte[]>> ownKeys, SearchBudget budget) {}
 
   /** Turns a row into an item under the lock; null skips it. */
   interface Decoder<T> {
@@ -73,8 +77,37 @@ final class IndexReader {
   IndexReader(Target target, int slot, SearchBudget budget) {
     this.target = target;
     this.slot = slot;
-    this.opened = target.run(slot, (batch, keys) -> new Opened(target.rows(keys).state(),
-        new InternalKeys(batch, keys.table(), slot).ownKeysAfterSplit(), budget));
+    this.opened = target.run(slot, (batch, keys) -> {
+      IndexRows index = target.rows(keys);
+      InternalKeys internal = new InternalKeys(batch, keys.table(), slot);
+      Optional<TextState> text = TextState.of(index);
+      // A query may run where nothing can be written, so it leaves the first step to the expirer.
+      if (text.filter(TextState::awaitsConversion).isPresent()) {
+        target.indexer.requestConversion(keys);
+        internal.wakeExpirer();
+      }
+      return new Opened(index.schema(), index.state(), text, internal.ownKeysAfterSplit(), budget);
+    });
+  }
+
+  Schema schema() {
+    return opened.schema;
+  }
+
+  /** Empty unless the index has posting blocks. */
+  Optional<TextState> text() {
+    return opened.text;
+  }
+
+  /** Whether some postings of this field may be rows of their own. */
+  boolean hasPostingRows(Field field) {
+    return !TextState.hasBlocks(field) || opened.text.map(text -> text.unconverted() > 0).orElse(true);
+  }
+
+  /** The first keys that the expirer has yet to look at. */
+  List<Bytes> dueKeys(int limit) {
+    return target.run(slot, (batch, keys) -> new InternalKeys(batch, keys.table(), slot).dueKeys(limit))
+        .stream().map(Bytes::of).toList();
   }
 
   /** Its counters include the orphaned keys of a split. */
@@ -184,17 +217,30 @@ final class IndexReader {
     lookUp(keys, (index, key) -> Optional.ofNullable(index.document(key)), DocumentRow::bytes, visitor);
   }
 
+  /** Visits the keys of those documents that still have these numbers. */
+  void keys(DocumentNumbers numbers, Consumer<Bytes> visitor) {
+    numbers.stream().gather(Gatherers.windowFixed(PAGE_KEYS))
+        .forEach(page -> readEach(page,
+            (index, number) -> Optional.ofNullable(index.rows().get(RowNames.keyOfNumber(number))),
+            key -> key.length, (_, key) -> visitor.accept(Bytes.of(key))));
+  }
+
   /** Reads something for each key, in order. The cache misses of a page are fetched together. */
   <T> void lookUp(List<Bytes> keys, BiFunction<IndexRows, Bytes, Optional<T>> read, ToLongFunction<T> size,
       BiConsumer<Bytes, T> visitor) {
+    readEach(keys, (index, key) -> isOwn(key) ? read.apply(index, key) : Optional.empty(), size, visitor);
+  }
+
+  private <K, T> void readEach(List<K> keys, BiFunction<IndexRows, K, Optional<T>> read,
+      ToLongFunction<T> size, BiConsumer<K, T> visitor) {
     for (int done = 0; done < keys.size();) {
-      List<Bytes> wanted = keys.subList(done, Math.min(keys.size(), done + PAGE_KEYS));
+      List<K> wanted = keys.subList(done, Math.min(keys.size(), done + PAGE_KEYS));
       List<Optional<T>> found = locked(index -> {
         List<Optional<T>> page = new ArrayList<>();
         long[] bytes = {0};
         CacheMissException.forEach(wanted, key -> {
           if (bytes[0] < PAGE_BYTES) {
-            page.add(isOwn(key) ? read.apply(index, key) : Optional.empty());
+            page.add(read.apply(index, key));
             page.getLast().ifPresent(item -> bytes[0] += size.applyAsLong(item));
           }
         });
@@ -202,7 +248,7 @@ final class IndexReader {
       });
       budget().read(found.size());
       for (Optional<T> item : found) {
-        Bytes key = keys.get(done++);
+        K key = keys.get(done++);
         item.ifPresent(value -> visitor.accept(key, value));
       }
     }

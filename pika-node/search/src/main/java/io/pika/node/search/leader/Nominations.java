@@ -4,6 +4,7 @@ import io.pika.core.bytes.Bytes;
 import io.pika.node.geo.GeoPoint;
 import io.pika.node.search.index.RowNames;
 import io.pika.node.search.query.Clause;
+import io.pika.node.search.query.Scoring;
 import io.pika.node.search.query.Term;
 import io.pika.node.search.schema.Field;
 import java.util.HashSet;
@@ -38,11 +39,11 @@ record Nominations(IndexReader reader, List<Map<Bytes, Double>> ranges) {
 
   private Optional<Set<Bytes>> within(Clause clause, int limit) {
     return switch (clause) {
-      case Clause.And and ->
-        and.parts().stream().map(part -> within(part, limit)).flatMap(Optional::stream).findFirst();
+      case Clause.And and -> and.parts().stream().map(part -> within(part, limit)).flatMap(Optional::stream)
+          .findFirst().or(() -> intersection(and, limit));
       case Clause.Or or -> union(or.parts(), part -> within(part, limit), limit);
       case Clause.Weighted weighted -> within(weighted.inner(), limit);
-      case Clause.Text text -> union(text.fields(), field -> ofTerm(field, text.term(), limit), limit);
+      case Clause.Text text -> ofWord(text, limit);
       case Clause.Tag tag -> ofTerm(tag.field(), tag.term(), limit);
       case Clause.Range range -> between(RowNames.number(range.field(), range.min()),
           RowNames.number(range.field(), range.max()), limit);
@@ -52,6 +53,40 @@ record Nominations(IndexReader reader, List<Map<Bytes, Double>> ranges) {
       case Clause.WithinRange range -> Optional.of(ranges.get(range.number()).keySet());
       case Clause.Not _,Clause.Maybe _,Clause.Missing _ -> Optional.empty();
     };
+  }
+
+  /** Two common words may still have few documents in common. */
+  private Optional<Set<Bytes>> intersection(Clause.And and, int limit) {
+    DocumentNumbers numbers = new DocumentNumbers();
+    return reader.text().filter(text -> text.unconverted() == 0)
+        .flatMap(_ -> BlockScan.required(and, reader.schema()))
+        .filter(words -> words instanceof Clause.And all && all.parts().size() > 1)
+        .filter(words -> new BlockScan(reader, words, Scoring.NONE).run((number, _) -> {
+          numbers.add(number);
+          return numbers.size() < limit;
+        })).map(_ -> withKeys(new HashSet<>(), numbers));
+  }
+
+  /** Reads rows before blocks, because a conversion moves postings in that direction. */
+  private Optional<Set<Bytes>> ofWord(Clause.Text word, int limit) {
+    Optional<Set<Bytes>> ofRows = union(word.fields().stream().filter(reader::hasPostingRows).toList(),
+        field -> ofTerm(field, word.term(), limit), limit);
+    if (ofRows.isEmpty() || word.fields().stream().anyMatch(field -> postings(field, word.term()).isEmpty())) {
+      return Optional.empty();
+    }
+    DocumentNumbers numbers = new DocumentNumbers();
+    // Also below the feature level of blocks, which may be reached during the query.
+    word.fields().stream().flatMap(field -> postings(field, word.term()).stream())
+        .forEach(terms -> BlockCursor.collect(reader, terms, numbers, limit));
+    return ofRows.filter(keys -> keys.size() + numbers.size() < limit).map(keys -> withKeys(keys, numbers));
+  }
+
+  private Set<Bytes> withKeys(Set<Bytes> keys, DocumentNumbers numbers) {
+    reader.keys(numbers, key -> {
+      keys.add(key);
+      reader.budget().checkRoom((long) keys.size() * key.size());
+    });
+    return keys;
   }
 
   private Optional<Set<Bytes>> ofTerm(Field field, Term term, int limit) {

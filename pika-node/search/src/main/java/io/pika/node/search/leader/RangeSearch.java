@@ -83,10 +83,19 @@ record RangeSearch(IndexReader.Target target) {
 
   private static long frequency(IndexReader reader, Clause.Text word) {
     Set<Integer> documents = new HashSet<>();
-    word.fields().stream().flatMap(field -> Nominations.postings(field, word.term()).stream().limit(1))
-        .forEach(prefix -> reader.scan(prefix, MAX_COUNTED_POSTINGS - (long) documents.size(),
-            (key, _) -> documents.add((int) MurmurHash64.of(key.array(), 0))));
-    return documents.size();
+    DocumentNumbers numbers = new DocumentNumbers();
+    for (Field field : word.fields()) {
+      for (byte[] terms : Nominations.postings(field, word.term()).stream().limit(1).toList()) {
+        if (reader.hasPostingRows(field)) {
+          reader.scan(terms, MAX_COUNTED_POSTINGS - (long) documents.size(),
+              (key, _) -> documents.add((int) MurmurHash64.of(key.array(), 0)));
+        }
+        if (reader.text().isPresent()) {
+          BlockCursor.collect(reader, terms, numbers, MAX_COUNTED_POSTINGS);
+        }
+      }
+    }
+    return Math.min(MAX_COUNTED_POSTINGS, documents.size() + numbers.size());
   }
 
   RowWriter retrieve(Request command, Scoring scoring, LongConsumer holds) {
@@ -97,10 +106,11 @@ record RangeSearch(IndexReader.Target target) {
     Best<Found> best = new Best<>(knn == null ? retrieval.count() : (long) knn.bound(),
         Comparator.comparing(Found::hit, knn == null ? retrieval.order() : Hit.NEAREST_FIRST),
         found -> found.hit.bytes(), budget);
+    LongAdder unvisited = new LongAdder();
     forEachSlot(budget, reader -> {
       if (reader.state().documents() > 0) {
         SlotQuery slot = new SlotQuery(reader, schema, retrieval, scoring);
-        slot.run(hit -> best.offer(new Found(slot, hit)));
+        unvisited.add(slot.runForFirst(hit -> best.offer(new Found(slot, hit))));
       }
     });
     List<Found> first = best.finish();
@@ -115,7 +125,8 @@ record RangeSearch(IndexReader.Target target) {
     } else {
       first.forEach(found -> hits.add(found.hit));
     }
-    return new RowWriter().number(budget.rowsRead()).number(best.offered() - first.size() + hits.size())
+    return new RowWriter().number(budget.rowsRead())
+        .number(unvisited.sum() + best.offered() - first.size() + hits.size())
         .list(hits, (out, hit) -> hit.write(out));
   }
 

@@ -71,7 +71,14 @@ final class SlotQuery {
     measure(knn, pending, visitor);
   }
 
-  /** The same with their content, of which it holds only a page. */
+  /** Visits at least the first matches in the query's order. Returns how many matches it has left out. */
+  long runForFirst(Consumer<Hit> visitor) {
+    Optional<TextRanking.Result> ranked = TextRanking.of(reader, retrieval, scoring);
+    ranked.ifPresentOrElse(result -> matches(Optional.of(result.candidates()), visitor), () -> run(visitor));
+    return ranked.map(TextRanking.Result::otherMatches).orElse(0L);
+  }
+
+  /** Like {@link #run} with the matches' content, of which it holds only a page. */
   void runLoading(Consumer<Hit> visitor) {
     if (!retrieval.hasContent()) {
       run(visitor);

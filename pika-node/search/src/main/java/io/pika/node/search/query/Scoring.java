@@ -30,16 +30,33 @@ public record Scoring(long documents, long words, List<Long> frequencies) {
     return word < frequencies.size() ? frequencies.get(word) : 0;
   }
 
+  /** The part of one word in a document's score. */
+  public interface WordScore {
+    double of(double occurrences, int documentLength);
+  }
+
   /** The part of one word, whose occurrences are weighted by their fields. */
   double of(Scorer scorer, int word, double occurrences, int documentLength) {
-    double all = (double) Math.max(1, documents);
-    double containing = Math.clamp((double) frequency(word), 1, all);
     return switch (scorer) {
-      case BM25STD, BM25 -> Math.log1p((all - containing + 0.5) / (containing + 0.5)) * occurrences * (K1 + 1)
-          / (occurrences + K1 * (1 - B + B * documentLength * all / Math.max(1, words)));
-      case TFIDF, TFIDF_DOCNORM -> occurrences * Math.getExponent(1 + all / containing);
+      case BM25STD, BM25 -> bm25(word).of(occurrences, documentLength);
+      case TFIDF, TFIDF_DOCNORM -> occurrences * Math.getExponent(1 + all() / containing(word));
       case DISMAX, DOCSCORE -> occurrences;
     };
+  }
+
+  public WordScore bm25(int word) {
+    double all = all();
+    double rarity = Math.log1p((all - containing(word) + 0.5) / (containing(word) + 0.5));
+    return (occurrences, documentLength) -> rarity * occurrences * (K1 + 1)
+        / (occurrences + K1 * (1 - B + B * documentLength * all / Math.max(1, words)));
+  }
+
+  private double all() {
+    return (double) Math.max(1, documents);
+  }
+
+  private double containing(int word) {
+    return Math.clamp((double) frequency(word), 1, all());
   }
 
   public RowWriter write(RowWriter out) {

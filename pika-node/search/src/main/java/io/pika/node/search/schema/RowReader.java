@@ -17,6 +17,10 @@ public final class RowReader {
     this.in = in;
   }
 
+  public boolean hasMore() {
+    return at < in.length;
+  }
+
   public long number() {
     long value = 0;
     for (int shift = 0;; shift += 7) {

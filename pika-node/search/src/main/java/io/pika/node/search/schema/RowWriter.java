@@ -2,20 +2,30 @@ package io.pika.node.search.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.function.BiConsumer;
 
 /** Encodes the values of index rows and of messages between nodes. Numbers and lengths are varints. */
 public final class RowWriter {
-  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private static final int MAX_NUMBER_BYTES = 10;
+
+  private byte[] out = new byte[32];
+  private int size;
+
+  private void reserve(int bytes) {
+    if (out.length - size < bytes) {
+      out = Arrays.copyOf(out, Math.max(Math.addExact(size, bytes), 2 * out.length));
+    }
+  }
 
   public RowWriter number(long value) {
+    reserve(MAX_NUMBER_BYTES);
     long rest = value;
     for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
-      out.write((int) rest | 0x80);
+      out[size++] = (byte) (rest | 0x80);
     }
-    out.write((int) rest);
+    out[size++] = (byte) rest;
     return this;
   }
 
@@ -26,7 +36,9 @@ public final class RowWriter {
 
   public RowWriter bytes(byte[] value) {
     number(value.length);
-    out.writeBytes(value);
+    reserve(value.length);
+    System.arraycopy(value, 0, out, size, value.length);
+    size += value.length;
     return this;
   }
 
@@ -41,6 +53,6 @@ public final class RowWriter {
   }
 
   public byte[] toArray() {
-    return out.toByteArray();
+    return Arrays.copyOf(out, size);
   }
 }

@@ -57,7 +57,7 @@ public record Schema(List<Bytes> words, KeyType keyType, List<Bytes> prefixes, A
           analyzer = new Analyzer(analyzer.language(), Syntax.rest(Syntax.counted(args)).stream()
               .map(each -> Analyzer.fold(each.utf8())).collect(Collectors.toUnmodifiableSet()));
         }
-        // They shrink Redis's postings. Ours have no positions or frequencies anyway.
+        // They shrink Redis's postings. Ours have no positions, and BM25 needs their frequencies.
         case "NOOFFSETS", "NOFREQS", "NOFIELDS" -> stored.remove(stored.size() - args.remaining() - 1);
         // It speeds up Redis's negations.
         case "INDEXALL" -> {

@@ -28,6 +28,9 @@ public interface DocumentIndexer {
    */
   long storedBytes(KeySpace slot, SequencedMap<Bytes, Long> documents);
 
-  /** Indexes some of the keys that were there before their index. Returns whether more are left. */
+  /** Whether {@link #backfill} should run although no step is scheduled. It reads nothing. */
+  boolean isBackfillRequested(KeySpace slot);
+
+  /** Indexes some of the keys that were there before their index, or converts their rows. Returns whether more are left. */
   boolean backfill(KeySpace slot);
 }
