@@ -4,8 +4,12 @@
 install_for_unit_tests() {
   apt_install redis-server redis-tools:redis-cli etcd-server:etcd
   install_minio "the S3 tests"
-  conda_install redis-server=8.8 "$root/target/tools/redis" redis-server "the tests that compare with Redis 8"
+  install_redis_8 "the tests that compare with Redis 8"
   conda_install valkey-server=9.1 "$root/target/tools/valkey" valkey-server "the tests that compare with Valkey"
+}
+
+install_redis_8() {
+  conda_install redis-server=8.8 "$root/target/tools/redis" redis-server "$1"
 }
 
 install_minio() {
@@ -18,10 +22,19 @@ install_for_bench() {
   export PATH=$PATH:$kvrocks/bin
   [[ $# -gt 0 && ! " $* " =~ \ (-h|--help|-V|--version)\  ]] || return 0
   apt_install redis-server
+  [[ $1 != search ]] || install_vector_rivals "$@"
   [[ $1 == beyond ]] || return 0
   install_minio "the cluster's cases"
   [[ $* != *--sides* || $* == *kvrocks* ]] || return 0
   command -v kvrocks >/dev/null || conda_install kvrocks=2.14 "$kvrocks" kvrocks "the comparisons with Kvrocks"
+}
+
+# Takes the arguments of ./pika bench search.
+install_vector_rivals() {
+  [[ $* != *--parts* || $* =~ --parts[=\ ][a-z,]*vectors ]] || return 0
+  [[ $* == *--rivals* && $* != *redis* ]] || install_redis_8 "the comparisons with vector sets"
+  [[ $* == *--rivals* && $* != *hnswlib* ]] ||
+    conda_install hnswlib=0.8 "$root/target/tools/hnswlib" python "the comparisons with hnswlib"
 }
 
 install_for_lint() {

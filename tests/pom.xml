@@ -17,6 +17,7 @@
     <dependency><groupId>io.pika</groupId><artifactId>pika-manager</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.pika</groupId><artifactId>admin-cli</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.pika</groupId><artifactId>testkit</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>

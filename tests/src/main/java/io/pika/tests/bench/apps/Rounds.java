@@ -137,7 +137,8 @@ public final class Rounds {
   }
 
   private static String cell(Rates rates, int side) {
-    String rate = String.format(Locale.ROOT, "%,.0f/s", rates.median(side));
+    double median = rates.median(side);
+    String rate = String.format(Locale.ROOT, median < 10 ? "%.2f/s" : "%,.0f/s", median);
     return side == 0 ? rate : rate + String.format(Locale.ROOT, " (%.2f)", rates.ratio(side));
   }
 }

@@ -34,7 +34,7 @@ public final class TenantCluster {
   private final Activations activations;
 
   /** The tenant's databases, with their numbers and the keys that they start with. */
-  enum Database {
+  public enum Database {
     MAIN(0, LoadCase.KEYS), BULK(1, 1600);
 
     final int number;
@@ -84,7 +84,7 @@ public final class TenantCluster {
     return pika.gateway("");
   }
 
-  void createTenant() throws IOException, InterruptedException {
+  public void createTenant() throws IOException, InterruptedException {
     activations.createTenant(TENANT, Database.values().length);
   }
 
@@ -104,7 +104,7 @@ public final class TenantCluster {
   }
 
   /** Suspends the tenant's databases, so that the next wake gets a new process from the pool. */
-  void suspend() throws IOException, InterruptedException {
+  public void suspend() throws IOException, InterruptedException {
     String[] active = Stream.of(Database.values()).map(Database::table)
         .filter(table -> activations.view(table).has("computeNode")).toArray(String[]::new);
     if (active.length > 0) {
@@ -113,7 +113,7 @@ public final class TenantCluster {
   }
 
   /** Checks the number of keys. Returns the milliseconds to the first reply. */
-  double wake(Database database, int keys) throws IOException, InterruptedException {
+  public double wake(Database database, int keys) throws IOException, InterruptedException {
     try (RespConnection client = connect(database)) {
       long started = System.nanoTime();
       RespValue size = client.call("DBSIZE");
@@ -130,12 +130,12 @@ public final class TenantCluster {
   }
 
   /** Valid until a compute node exits. */
-  Side side(Database database) throws IOException {
+  public Side side(Database database) throws IOException {
     return new Side(name, pika.gateway(database.table()), database.number,
         List.of("AUTH " + TENANT + " " + Activations.PASSWORD, "SELECT " + database.number));
   }
 
-  RespConnection connect(Database database) throws IOException {
+  public RespConnection connect(Database database) throws IOException {
     RespConnection client = activations.connect();
     Activations.expect(RespValue.OK, client.call("AUTH", TENANT, Activations.PASSWORD));
     Activations.expect(RespValue.OK, client.call("SELECT", Integer.toString(database.number)));
