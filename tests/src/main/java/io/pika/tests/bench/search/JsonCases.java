@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** JSON beside strings, and a large document beside a small one. The baseline gets a column for the large one. */
+/** JSON beside strings, and a large document beside a small one. The baseline does what the first column does. */
 public record JsonCases(SearchSetup setup) {
   private static final int DOCUMENTS = 10_000;
 
@@ -23,33 +23,35 @@ public record JsonCases(SearchSetup setup) {
     Rounds rounds = setup.tables().apply("1 KB, P16", columns("JSON", "string"));
     rounds.measure("write",
         side -> Traffic
-            .pipelined((side.name().equals("JSON") ? "JSON.SET j:{key} $ " : "SET t:{key} ") + document(20)),
+            .pipelined((side.name().equals("string") ? "SET t:{key} " : "JSON.SET j:{key} $ ") + document(20)),
         DOCUMENTS, 1);
     rounds.measure("read",
-        side -> Traffic.pipelined(side.name().equals("JSON") ? "JSON.GET j:{key} $" : "GET t:{key}"),
+        side -> Traffic.pipelined(side.name().equals("string") ? "GET t:{key}" : "JSON.GET j:{key} $"),
         DOCUMENTS, 1);
+    setup.tables().apply("1 KB, P16", columns("JSON")).measure("changing one number",
+        Traffic.pipelined("JSON.NUMINCRBY j:{key} $.item10.n 1"), DOCUMENTS, 1);
     for (TenantCluster each : setup.clusters()) {
       try (RespConnection client = each.connect(Database.MAIN)) {
         Activations.expect(RespValue.OK,
             client.call("JSON.MSET", "1MB", "$", document(18_000), "1KB", "$", document(20)));
       }
     }
-    List<Side> sides = new ArrayList<>(columns("1MB", "1KB"));
-    for (TenantCluster baseline : setup.clusters().subList(1, setup.clusters().size())) {
-      sides.add(baseline.side(Database.MAIN));
-    }
-    setup.tables().apply("one client", sides).measure("changing one number",
+    setup.tables().apply("one client", columns("1MB", "1KB")).measure("changing one number",
         side -> Traffic
             .serial(
                 "JSON.NUMINCRBY " + (side.name().equals("1KB") ? "1KB $.item10" : "1MB $.item9000") + ".n 1"),
         1, 1);
   }
 
-  /** Two columns on this build's server. */
-  private List<Side> columns(String first, String second) throws IOException {
-    Side side = setup.clusters().getFirst().side(Database.MAIN);
-    return Stream.of(first, second).map(name -> new Side(name, side.target(), side.database(), side.login()))
-        .toList();
+  /** The named columns on this build's server, and one for the baseline. */
+  private List<Side> columns(String... names) throws IOException {
+    Side own = setup.clusters().getFirst().side(Database.MAIN);
+    List<Side> sides = new ArrayList<>(
+        Stream.of(names).map(name -> new Side(name, own.target(), own.database(), own.login())).toList());
+    for (TenantCluster baseline : setup.clusters().subList(1, setup.clusters().size())) {
+      sides.add(baseline.side(Database.MAIN));
+    }
+    return sides;
   }
 
   /** Twenty members make 1 KB. */
