@@ -109,6 +109,38 @@ class SearchQueryTest {
   }
 
   @Test
+  void fieldsAndOperatorsCoverWhatTheyDoInRedis() throws IOException {
+    Transcript.check(client, """
+        FT.CREATE i SCHEMA t TEXT u TEXT g TAG --> OK
+        HSET a t red u "fox 5" g x --> 3
+        HSET b t "red fox 5" u owl g y --> 3
+        HSET c t owl u elm g y --> 3
+        FT.SEARCH i '@t:red fox' INKEYS 2 a c NOCONTENT --> (0)
+        FT.SEARCH i '@t:red fo*' INKEYS 2 a c NOCONTENT --> (1 a)
+        FT.SEARCH i '@t:(red) fox' INKEYS 2 a c NOCONTENT --> (1 a)
+        FT.SEARCH i '@t:red the fox' INKEYS 2 a c NOCONTENT --> (1 a)
+        FT.SEARCH i '@t:red red 5' INKEYS 2 a c NOCONTENT --> (1 a)
+        FT.SEARCH i '@t:the fox' NOCONTENT --> (1 b)
+        FT.SEARCH i '@t:fox|elm' NOCONTENT --> (1 b)
+        FT.SEARCH i '@t:fox|@u:elm' NOCONTENT --> (1 b)
+        FT.SEARCH i '-@g:{y} @t:owl' SORTBY t NOCONTENT --> (2 a b)
+        FT.SEARCH i '-red|owl' --> (0)
+        FT.SEARCH i '-red "owl"' NOCONTENT --> (1 c)
+        FT.SEARCH i '-elm -owl' NOCONTENT --> (1 a)
+        FT.SEARCH i 'red ~elm owl' LIMIT 0 0 --> (2)
+        FT.SEARCH i '@t:fox|elm' SORTBY t NOCONTENT DIALECT 2 --> (2 c b)
+        FT.SEARCH i 'fox|owl @g:{x}' LIMIT 0 0 DIALECT 2 --> (2)
+        FT.SEARCH i 'fox|owl|elm @g:{x}' NOCONTENT DIALECT 2 --> (1 a)
+        FT.SEARCH i '@t:red fox' LIMIT 0 0 DIALECT 2 --> (2)
+        FT.SEARCH i '@t:red fo*' NOCONTENT DIALECT 2 --> (1 b)
+        FT.SEARCH i '@t:red 5 owl' NOCONTENT DIALECT 2 --> (1 b)
+        FT.SEARCH i '@t:red $p' PARAMS 2 p fox NOCONTENT DIALECT 2 --> (1 b)
+        FT.SEARCH i '-@t:owl fo*' LIMIT 0 0 DIALECT 2 --> (2)
+        FT.SEARCH i '-red ow*' NOCONTENT DIALECT 2 --> (1 c)
+        """);
+  }
+
+  @Test
   void aBackslashEscapesOnlyPunctuationAndDoesSoInParametersToo() throws IOException {
     Transcript.check(client, """
         FT.CREATE i SCHEMA t TEXT g TAG --> OK

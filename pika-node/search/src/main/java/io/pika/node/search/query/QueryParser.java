@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * A recursive-descent parser for the operators and words of a query. In dialect 1, {@code |} binds more tightly than a space, except
- * between plain words, and a field or a negation extends over the words that follow it.
+ * between plain words. A field there covers a union, and {@code -} or {@code ~} most of what follows, as the precedences of Redis's grammar say.
  *
  * <p>An unquoted stop word is left out, as if it had not been written. No other condition is: one that cannot match makes its intersection empty.
  */
@@ -37,6 +37,8 @@ public final class QueryParser {
   private final QueryOptions options;
   private final FieldParser fields;
   private final List<Clause.Text> words = new ArrayList<>();
+  /** How many have been read so far. */
+  private int fieldConditions;
 
   private QueryParser(String text, QueryOptions options) {
     this.in = new TextCursor(text);
@@ -90,18 +92,77 @@ public final class QueryParser {
   }
 
   private Clause union(List<Field> scope) {
-    return anyOf(() -> allOf(
-        () -> options.dialect() == 1 ? anyOf(() -> unary(scope), _ -> true) : unary(scope),
-        letter -> letter >= 0 && ")|=".indexOf(letter) < 0), _ -> true);
+    return options.dialect() == 1 ? sequence(scope, _ -> true) : alternatives(scope);
   }
 
-  private Clause anyOf(Supplier<Clause> part, IntPredicate continues) {
+  /** A union of intersections in dialect 2. As in Redis, a field after three or more alternatives without one applies to all of them. */
+  private Clause alternatives(List<Field> scope) {
+    int before = fieldConditions;
+    List<Clause> parts = new ArrayList<>();
+    do {
+      parts.add(allOf(() -> operand(scope),
+          letter -> startsOperand(letter)
+              && (letter != '@' || parts.size() < 2 || fieldConditions > before)));
+      if (next() == '@') {
+        Clause filtered = intersection(
+            List.of(unionOf(parts), allOf(() -> operand(scope), QueryParser::startsOperand)),
+            options.proximity);
+        parts.clear();
+        parts.add(filtered);
+      }
+    } while (in.take("|"));
+    return unionOf(parts);
+  }
+
+  private static boolean startsOperand(int letter) {
+    return letter >= 0 && ")|=".indexOf(letter) < 0;
+  }
+
+  /** An intersection of unions in dialect 1, for as long as the first letter of the next one is accepted. */
+  private Clause sequence(List<Field> scope, IntPredicate continues) {
+    return allOf(() -> anyOf(() -> unary(scope)), letter -> startsOperand(letter) && continues.test(letter));
+  }
+
+  /**
+   * A part of an intersection in dialect 2. Redis also extends {@code -} and {@code ~} as it does a field. We do not, because a condition
+   * that is added to a query would then add results.
+   */
+  private Clause operand(List<Field> scope) {
+    return next() == '@' && in.take("@")
+        ? withAttributes(ofField(scope, this::staysInField))
+        : unary(scope);
+  }
+
+  /** Whether a number, a pattern, a fuzzy word or a parameter starts with this letter at the cursor. */
+  private boolean staysInField(int letter) {
+    if (letter == '%' || letter == '$' || in.sees("w'") || seesNumber()) {
+      return true;
+    }
+    if (letter == '*') {
+      return startsSuffix(in.ahead(1));
+    }
+    return (startsWord(letter) || in.seesQuote()) && in.lookAhead(() -> {
+      String text = in.seesQuote() ? in.quoted() : word();
+      return !text.isEmpty() && in.ahead(0) == '*';
+    });
+  }
+
+  private boolean seesNumber() {
+    int length = numberLength();
+    return length > 0 && in.lookAhead(() -> word().length() == length);
+  }
+
+  private Clause anyOf(Supplier<Clause> part) {
     List<Clause> parts = new ArrayList<>();
     do {
       parts.add(part.get());
-    } while (in.takeBefore("|", continues));
-    parts.removeIf(Clause.NONE::equals);
-    return parts.size() == 1 ? parts.getFirst() : new Clause.Or(parts);
+    } while (in.take("|"));
+    return unionOf(parts);
+  }
+
+  private static Clause unionOf(List<Clause> parts) {
+    List<Clause> kept = parts.stream().filter(part -> !part.equals(Clause.NONE)).toList();
+    return kept.size() == 1 ? kept.getFirst() : new Clause.Or(kept);
   }
 
   private Clause allOf(Supplier<Clause> part, IntPredicate continues) {
@@ -125,22 +186,23 @@ public final class QueryParser {
 
   private Clause unary(List<Field> scope) {
     return in.nested(() -> {
-      if (next() == '-' && numberLength() == 0 && in.take("-")) {
-        Clause inner = extended(() -> unary(scope));
+      if (isNegation(next()) && in.take("-")) {
+        Clause inner = options.dialect() == 1
+            ? sequence(scope, letter -> letter != '"' && letter != '~' && !isNegation(letter))
+            : unary(scope);
         return inner.equals(Clause.NONE) ? inner : new Clause.Not(inner);
       }
       if (in.take("~")) {
-        Clause inner = unary(scope);
+        Clause inner = options.dialect() == 1 ? sequence(scope, letter -> letter != '~') : unary(scope);
         return inner.equals(Clause.NONE) ? inner : new Clause.Maybe(inner);
       }
       return withAttributes(primary(scope));
     });
   }
 
-  private Clause extended(Supplier<Clause> part) {
-    return options.dialect() == 1 && startsWord(next())
-        ? allOf(part, this::startsWord)
-        : part.get();
+  /** The letter is the one at the cursor. */
+  private boolean isNegation(int letter) {
+    return letter == '-' && numberLength() == 0;
   }
 
   private Clause withAttributes(Clause plain) {
@@ -194,7 +256,7 @@ public final class QueryParser {
       return inner;
     }
     if (in.take("@")) {
-      return ofField();
+      return ofField(scope, _ -> false);
     }
     if (in.take("ismissing(")) {
       return fields.missing();
@@ -206,9 +268,13 @@ public final class QueryParser {
       in.skip();
       return Clause.ALL;
     }
-    return options.dialect() == 1 && seesPlainWord()
-        ? allOf(() -> term(scope), _ -> seesPlainWord())
-        : term(scope);
+    return options.dialect() == 1 && seesPlainWord() ? plainWords(scope) : term(scope);
+  }
+
+  /** Adjacent words are one operand in dialect 1. Only the first two may be numbers. */
+  private Clause plainWords(List<Field> scope) {
+    int before = words.size();
+    return allOf(() -> term(scope), _ -> seesPlainWord() && (words.size() == before + 1 || !seesNumber()));
   }
 
   /** Neither a stop word nor a pattern. */
@@ -252,7 +318,9 @@ public final class QueryParser {
     return parts.isEmpty() ? UNSATISFIABLE : intersection(parts, Proximity.PHRASE);
   }
 
-  private Clause ofField() {
+  /** @param covers whether the field also covers the operand that starts with a letter, in dialect 2 */
+  private Clause ofField(List<Field> outer, IntPredicate covers) {
+    fieldConditions++;
     Set<String> names = new LinkedHashSet<>();
     do {
       names.add(in.word());
@@ -263,10 +331,19 @@ public final class QueryParser {
     }
     in.expect(":");
     List<Field> scope = names.stream().map(name -> options.field(name, Field.Type.TEXT))
-        .filter(options.textFields::contains).toList();
-    Clause condition = extended(() -> anyOf(() -> unary(scope), this::startsWord));
+        .filter((options.dialect() == 1 ? outer : options.textFields)::contains).toList();
+    Clause condition = options.dialect() == 1 ? firstUnion(scope) : allOf(() -> unary(scope), covers);
     // Redis ignores a field that is given only stop words, so a filter for the owner Will would find everybody's documents.
     return condition.equals(Clause.NONE) ? UNSATISFIABLE : condition;
+  }
+
+  /** Skips the stop words before it. */
+  private Clause firstUnion(List<Field> scope) {
+    Clause union;
+    do {
+      union = anyOf(() -> unary(scope));
+    } while (union.equals(Clause.NONE) && startsWord(next()));
+    return union;
   }
 
   private Term fuzzy() {
