@@ -186,6 +186,22 @@ class SearchQueryTest {
   }
 
   @Test
+  void typosDollarsAndParametersAreReadAsInRedis() throws IOException {
+    Transcript.check(client, """
+        FT.CREATE i SCHEMA t TEXT g TAG n NUMERIC --> OK
+        HSET a t "ta iwth" g "new york" n 1 --> 3
+        HSET b t 'costs \\$5' --> 1
+        HSET c t 'costs $5' --> 1
+        FT.SEARCH i %at% NOCONTENT --> (1 a)
+        FT.SEARCH i %with% --> (0)
+        FT.SEARCH i '"costs $5"' NOCONTENT DIALECT 2 --> (1 b)
+        FT.SEARCH i '@g:{new $q}' PARAMS 2 q York NOCONTENT DIALECT 2 --> (1 a)
+        FT.SEARCH i '@g:{$p $q}' PARAMS 4 p new q york NOCONTENT DIALECT 2 --> (1 a)
+        FT.SEARCH i '@n:[-$p $p]' PARAMS 2 p +inf NOCONTENT DIALECT 2 --> (1 a)
+        """);
+  }
+
+  @Test
   void randomPatternsEqualRegularExpressions() throws IOException {
     Random random = new Random(1);
     client.call("FT.CREATE", "i", "SCHEMA", "g", "TAG");

@@ -63,12 +63,17 @@ final class FieldParser {
     }
     List<String> words = new ArrayList<>();
     do {
-      words.add(in.raw(letter -> letter > ' ' && "|{}*".indexOf(letter) < 0));
-      if (words.getLast().isEmpty()) {
-        throw in.expected("a tag");
-      }
+      words.add(words.isEmpty() || !options.parameters.isEmpty() ? orParameter(this::tagWord) : tagWord());
     } while ("|}*".indexOf(in.peek()) < 0);
-    return TextCursor.unescape(String.join(" ", words));
+    return String.join(" ", words);
+  }
+
+  private String tagWord() {
+    String word = in.raw(letter -> letter > ' ' && "|{}*".indexOf(letter) < 0);
+    if (word.isEmpty()) {
+      throw in.expected("a tag");
+    }
+    return TextCursor.unescape(word);
   }
 
   /** A word or tag with its wildcards. */
@@ -80,7 +85,7 @@ final class FieldParser {
           fold.apply(pattern.startsWith("$") ? new String(parameter(pattern.substring(1)), UTF_8) : pattern));
     }
     boolean isSuffix = in.take("*");
-    String text = fold.apply(orParameter(reader));
+    String text = fold.apply(reader.get());
     boolean isPrefix = in.ahead(0) == '*' && in.take("*");
     if (isSuffix) {
       return wildcard("*" + text.replaceAll("[*?\\\\]", "\\\\$0") + (isPrefix ? "*" : ""));
@@ -180,7 +185,7 @@ final class FieldParser {
     if (value.isEmpty()) {
       throw in.expected("a value");
     }
-    return exclusive + (sign + value).replaceFirst("^--", "");
+    return exclusive + (sign + value).replaceFirst("^-\\+", "-").replaceFirst("^--", "");
   }
 
   String orParameter(Supplier<String> literal) {

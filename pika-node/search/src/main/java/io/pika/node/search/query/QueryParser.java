@@ -30,6 +30,8 @@ public final class QueryParser {
   /** A number is one word, with its sign and its point. So the minus in {@code model-4} is no negation. */
   private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?");
   private static final Pattern NUMBER_OF_DIALECT_1 = Pattern.compile("-?\\d++(\\.\\d++)?([eE]-?\\d++)?");
+  /** In a phrase of dialect 2 it is part of a word, with or without a backslash. */
+  private static final Pattern DOLLAR = Pattern.compile("(?<!\\\\)\\$");
   /** Matches no document. Unlike {@link Clause#NONE}, it is never left out. */
   private static final Clause UNSATISFIABLE = new Clause.Or(List.of(Clause.NONE));
 
@@ -287,7 +289,9 @@ public final class QueryParser {
     boolean isParameter = in.peek() == '$';
     Term term = in.peek() == '%'
         ? fuzzy()
-        : fields.term(() -> in.seesQuote() ? TextCursor.unescape(in.quoted()) : word(), Analyzer::fold);
+        : fields.term(
+            () -> fields.orParameter(() -> in.seesQuote() ? TextCursor.unescape(in.quoted()) : word()),
+            Analyzer::fold);
     if (term instanceof Term.Word(String word, _)) {
       return options.analyzer.stopWords().contains(word) && !isParameter
           ? Clause.NONE
@@ -309,7 +313,8 @@ public final class QueryParser {
       return text(scope, new Term.Prefix(Analyzer.fold(TextCursor.unescape(phrase))));
     }
     List<Clause> parts = new ArrayList<>();
-    for (String word : phrase.isEmpty() ? List.of("") : Analyzer.split(phrase)) {
+    String escaped = options.dialect() == 1 ? phrase : DOLLAR.matcher(phrase).replaceAll("\\\\$0");
+    for (String word : phrase.isEmpty() ? List.of("") : Analyzer.split(escaped)) {
       // Dialect 1 skips the stop words that follow the first two words.
       if (options.dialect() > 1 || parts.size() < 2 || !options.analyzer.stopWords().contains(word)) {
         parts.add(text(scope, new Term.Word(word, null)));

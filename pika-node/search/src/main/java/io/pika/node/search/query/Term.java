@@ -37,7 +37,10 @@ public sealed interface Term {
     }
   }
 
-  /** Words within a Levenshtein distance, in code points. */
+  /**
+   * Words within a Levenshtein distance, in code points. As in Redis, a word also matches if it does so without its last letter, and is the
+   * start of another match. So {@code %at%} finds "ta".
+   */
   record Fuzzy(String text, int distance) implements Term {
     @Override
     public boolean matches(String word, SearchBudget budget) {
@@ -45,18 +48,21 @@ public sealed interface Term {
           .abs(word.codePointCount(0, word.length()) - text.codePointCount(0, text.length())) > distance) {
         return false;
       }
-      int[] letters = word.codePoints().toArray();
+      int[] letters = text.codePoints().toArray();
       int[] row = IntStream.rangeClosed(0, letters.length).toArray();
-      for (int wanted : text.codePoints().toArray()) {
+      int withoutLast = letters.length;
+      for (int found : word.codePoints().toArray()) {
+        withoutLast = row[letters.length];
         budget.spend(row.length);
         int diagonal = row[0]++;
         for (int j = 1; j < row.length; j++) {
-          int replaced = diagonal + (wanted == letters[j - 1] ? 0 : 1);
+          int replaced = diagonal + (found == letters[j - 1] ? 0 : 1);
           diagonal = row[j];
           row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
         }
       }
-      return row[letters.length] <= distance;
+      return row[letters.length] <= distance
+          || (withoutLast <= distance && IntStream.of(row).anyMatch(edits -> edits <= distance));
     }
   }
 }
