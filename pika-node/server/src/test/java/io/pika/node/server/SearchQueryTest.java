@@ -169,6 +169,23 @@ class SearchQueryTest {
   }
 
   @Test
+  void theSameDocumentsAreIndexedAsInRedis() throws IOException {
+    Transcript.check(client,
+        """
+            FT.CREATE j ON JSON SCHEMA $g AS g TAG $.v AS v VECTOR FLAT 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2 --> OK
+            JSON.SET a $ '{"g":true,"v":[321]}' --> OK
+            JSON.SET b $ '{"g":["x",true]}' --> OK
+            JSON.SET c $ '{"v":[1.5]}' --> OK
+            FT.SEARCH j * RETURN 1 g --> (1 a (g 1))
+            FT.SEARCH j '@g:{true}=>[KNN 1 @v $q AS d]' PARAMS 2 q A RETURN 1 d DIALECT 2 --> (1 a (d 0))
+            FT.CREATE i SCORE 0.5 SCORE_FIELD s SCHEMA t TEXT --> OK
+            HSET d t fox s high --> 2
+            FT.SEARCH i fox SCORER DOCSCORE WITHSCORES NOCONTENT --> (1 d 0.5)
+            """);
+    assertThat(describe("j")).contains("hash_indexing_failures 2");
+  }
+
+  @Test
   void patternsAndTyposCountCodePoints() throws IOException {
     Transcript.check(client, """
         FT.CREATE i SCHEMA t TEXT g TAG --> OK

@@ -13,6 +13,7 @@ import io.pika.node.search.schema.Schema;
 import io.pika.node.search.schema.Syntax;
 import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.KeySpace;
+import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.RefusalException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -55,9 +56,14 @@ final class DocumentAnalysis {
           : fromHash(field, document);
       fields.add(values == null ? new byte[0] : values.encode());
     });
-    byte[] score = schema.scoreField().isEmpty() ? null : document.value(schema.scoreField());
-    return new DocumentRow(document.changesAtMs(),
-        score == null ? schema.score() : Syntax.number(new String(score, UTF_8)), words, fields);
+    return new DocumentRow(document.changesAtMs(), score(document), words, fields);
+  }
+
+  /** The default one also replaces a score that is no number. */
+  private double score(StoredDocument document) {
+    byte[] text = schema.scoreField().isEmpty() ? null : document.value(schema.scoreField());
+    double score = text == null ? Double.NaN : Numbers.parseDouble(text);
+    return Double.isNaN(score) ? schema.score() : score;
   }
 
   float[] vector(Field field) {
@@ -75,8 +81,9 @@ final class DocumentAnalysis {
   }
 
   private @Nullable FieldValues fromJson(Field field, StoredDocument.Json json) {
-    List<JsonNode> matches = json.document().find(requireNonNull(field.path())).stream().map(Match::value)
-        .filter(value -> !value.isNull()).toList();
+    List<JsonNode> found = json.document().find(requireNonNull(field.path())).stream().map(Match::value)
+        .toList();
+    List<JsonNode> matches = found.stream().filter(value -> !value.isNull()).toList();
     if (matches.isEmpty()) {
       return null;
     }
@@ -86,9 +93,10 @@ final class DocumentAnalysis {
     if (field.type() == Field.Type.VECTOR) {
       return ofVector(field, field.vector().fromJson(values));
     }
-    if (!values.stream().allMatch(value -> field.type() == Field.Type.NUMERIC
-        ? value.isNumber()
-        : value.isString() || (field.type() == Field.Type.TAG && value.isBoolean()))) {
+    boolean isBooleanTag = field.type() == Field.Type.TAG && found.size() == 1
+        && found.getFirst().isBoolean();
+    if (!isBooleanTag && !values.stream()
+        .allMatch(field.type() == Field.Type.NUMERIC ? JsonNode::isNumber : JsonNode::isString)) {
       throw new RefusalException(
           "ERR Invalid JSON type for the " + field.type() + " field " + Syntax.quoted(field.name()));
     }

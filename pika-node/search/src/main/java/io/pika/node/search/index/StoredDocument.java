@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.pika.node.json.JsonDocument;
-import io.pika.node.json.path.JsonPath;
 import io.pika.node.json.path.Match;
 import io.pika.node.json.text.JsonWriter;
 import io.pika.node.search.schema.Schema;
+import io.pika.node.search.schema.Syntax;
 import io.pika.node.store.api.Cleanup;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
@@ -72,13 +72,13 @@ public sealed interface StoredDocument {
       if (identifier.equals("$")) {
         return document.text();
       }
-      List<Match> matches = document.find(JsonPath.parse(identifier));
+      List<Match> matches = document.find(Syntax.path(identifier));
       return matches.isEmpty() ? null : shown(matches.getFirst().value());
     }
 
     /** The same, but of an array only its first element. */
     public byte @Nullable [] firstValue(String identifier) {
-      List<Match> matches = document.find(JsonPath.parse(identifier));
+      List<Match> matches = document.find(Syntax.path(identifier));
       if (matches.isEmpty()) {
         return null;
       }
@@ -97,7 +97,7 @@ public sealed interface StoredDocument {
 
     /** All matches as a JSON array, as dialect 3 returns them. */
     public byte @Nullable [] values(String identifier) {
-      List<JsonNode> all = document.find(JsonPath.parse(identifier)).stream().map(Match::value).toList();
+      List<JsonNode> all = document.find(Syntax.path(identifier)).stream().map(Match::value).toList();
       return all.isEmpty() ? null : JsonWriter.text(JsonNodeFactory.instance.arrayNode().addAll(all));
     }
 

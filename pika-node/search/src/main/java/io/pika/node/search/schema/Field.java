@@ -60,7 +60,7 @@ public record Field(int number, String identifier, String name, @Nullable JsonPa
       throw new RefusalException("ERR SEPARATOR takes one character, and WEIGHT a number of at least 0");
     }
     return new Field(number, identifier, name,
-        keyType == Schema.KeyType.JSON ? JsonPath.parse(identifier) : null, type, options,
+        keyType == Schema.KeyType.JSON ? Syntax.path(identifier) : null, type, options,
         weight, separator, vector);
   }
 

@@ -3,6 +3,7 @@ package io.pika.node.search.schema;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.node.json.path.JsonPath;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.RefusalException;
@@ -58,6 +59,12 @@ public final class Syntax {
     if (value > max) {
       throw new RefusalException("ERR the limit of " + max + " " + what + " is exceeded");
     }
+  }
+
+  /** In search commands, {@code $name} means {@code $.name}. */
+  public static JsonPath path(String text) {
+    boolean lacksDot = text.length() > 1 && text.charAt(0) == '$' && Character.isLetter(text.charAt(1));
+    return JsonPath.parse(lacksDot ? "$." + text.substring(1) : text);
   }
 
   public static double number(String text) {

@@ -95,12 +95,20 @@ public record VectorSpec(Algorithm algorithm, Encoding encoding, int dimensions,
   }
 
   public float[] fromJson(List<JsonNode> numbers) {
-    if (numbers.size() != dimensions || !numbers.stream().allMatch(JsonNode::isNumber)) {
-      throw new RefusalException("ERR expected one array of " + dimensions + " numbers");
+    boolean isIntegral = encoding == Encoding.INT8 || encoding == Encoding.UINT8;
+    if (numbers.size() != dimensions
+        || !numbers.stream().allMatch(isIntegral ? JsonNode::isIntegralNumber : JsonNode::isNumber)) {
+      throw new RefusalException(
+          "ERR expected one array of " + dimensions + (isIntegral ? " integers" : " numbers"));
     }
     float[] vector = new float[dimensions];
     for (int i = 0; i < dimensions; i++) {
-      vector[i] = (float) numbers.get(i).doubleValue();
+      // As in Redis, an integer that is out of range keeps its lowest byte.
+      vector[i] = switch (encoding) {
+        case INT8 -> numbers.get(i).numberValue().byteValue();
+        case UINT8 -> Byte.toUnsignedInt(numbers.get(i).numberValue().byteValue());
+        case FLOAT32, FLOAT64, FLOAT16, BFLOAT16 -> (float) numbers.get(i).doubleValue();
+      };
     }
     return prepared(vector);
   }
