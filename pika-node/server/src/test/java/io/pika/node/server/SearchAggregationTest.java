@@ -234,6 +234,28 @@ class SearchAggregationTest {
   }
 
   @Test
+  void expressionsAndNumbersAreThoseOfRedis() throws IOException {
+    createOneDocument();
+    assertThat(apply("!@at == 5")).isEqualTo("1");
+    assertThat(apply("!1 || 1")).isEqualTo("1");
+    assertThat(apply("null < -1")).isEqualTo("1");
+    assertThat(apply("0/0 >= 1")).isEqualTo("1");
+    assertThat(apply("upper('café')")).isEqualTo("CAFé");
+    assertThat(apply("lower('CAFÉ')")).isEqualTo("cafÉ");
+    assertThat(apply("1200.0000000000002")).isEqualTo("1200");
+    assertThat(apply("0.0001")).isEqualTo("0.0001");
+    assertThat(apply("-0.000015")).isEqualTo("-1.5e-05");
+    assertThat(apply("1e100")).isEqualTo("1e+100");
+    Transcript.check(client, """
+        HSET b at 0.1 --> 1
+        HSET c t owl --> 1
+        FT.SEARCH i * SORTBY at WITHSORTKEYS NOCONTENT LIMIT 0 1 --> (3 b #0.10000000000000001)
+        FT.AGGREGATE i * FILTER @at<1 --> (1 (at 0.1))
+        FT.AGGREGATE i * GROUPBY 1 @at FILTER @at<1 --> (2 (at 0.1) (at nil))
+        """);
+  }
+
+  @Test
   void randomCallsAndDeepNestingGetOnlyClearErrors() throws IOException {
     createOneDocument();
     String pieces = "% % %- c Y j s p z b d I n Q 1 99 Jan PM + _ é";

@@ -11,6 +11,24 @@ interface Expression {
   @Nullable
   Object of(ResultRow row);
 
+  /** Whether it names a property that the row lacks. That differs from a null. */
+  default boolean isMissing(ResultRow row) {
+    return false;
+  }
+
+  /** The value of a property. */
+  record Property(String name) implements Expression {
+    @Override
+    public @Nullable Object of(ResultRow row) {
+      return row.get(name);
+    }
+
+    @Override
+    public boolean isMissing(ResultRow row) {
+      return !row.has(name);
+    }
+  }
+
   default double number(ResultRow row) {
     Object value = of(row);
     double number = Values.number(value);

@@ -7,7 +7,6 @@ import io.pika.node.search.schema.Analyzer;
 import io.pika.node.search.schema.Syntax;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class ExpressionParser {
   private static final List<List<String>> LEVELS = List.of(List.of("||"), List.of("&&"),
       List.of("==", "!=", "<=", ">=", "<", ">"), List.of("+", "-"), List.of("*", "/", "%"), List.of("^"));
+  /** A {@code !} covers the operators from this level on. */
+  private static final int COMPARISON_LEVEL = 2;
   private static final int MAX_OPERANDS = 256;
 
   private final TextCursor in;
@@ -48,7 +49,12 @@ final class ExpressionParser {
   }
 
   private static Expression combined(String operator, Expression left, Expression right) {
-    ToDoubleFunction<ResultRow> order = row -> compare(left.of(row), right.of(row));
+    ToDoubleFunction<ResultRow> order = row -> {
+      Object one = left.of(row);
+      Object other = right.of(row);
+      boolean isOneMissing = (left.isMissing(row) && other != null) || (right.isMissing(row) && one != null);
+      return isOneMissing ? Double.NaN : compare(one, other);
+    };
     return switch (operator) {
       case "||" -> Expression.test(row -> Values.isTrue(left.of(row)) || Values.isTrue(right.of(row)));
       case "&&" -> Expression.test(row -> Values.isTrue(left.of(row)) && Values.isTrue(right.of(row)));
@@ -72,12 +78,19 @@ final class ExpressionParser {
     return Math.abs(base) == 1 && Double.isInfinite(exponent) ? 1 : Math.pow(base, exponent);
   }
 
-  /** NaN if the two are neither equal nor ordered. Beside a number, a text counts as a number. */
+  /** NaN if the two are neither equal nor ordered. Beside a number, a text counts as a number. As in Redis, null is the least value. */
   private static double compare(@Nullable Object left, @Nullable Object right) {
+    if (left == null || right == null) {
+      return Boolean.compare(left != null, right != null);
+    }
+    if (left instanceof Double one && right instanceof Double other) {
+      // In Redis, nan equals every number.
+      return Boolean.compare(one > other, one < other);
+    }
     if (left instanceof Bytes one && right instanceof Bytes other) {
       return one.compareTo(other);
     }
-    return Objects.equals(left, right) ? 0 : Values.number(left) - Values.number(right);
+    return left.equals(right) ? 0 : Values.number(left) - Values.number(right);
   }
 
   private Expression operand() {
@@ -88,12 +101,11 @@ final class ExpressionParser {
       return inner;
     }
     if (in.take("!")) {
-      Expression inner = operand();
+      Expression inner = binary(COMPARISON_LEVEL);
       return Expression.test(row -> !Values.isTrue(inner.of(row)));
     }
     if (in.take("@")) {
-      String name = properties.apply(in.word());
-      return row -> row.get(name);
+      return new Expression.Property(properties.apply(in.word()));
     }
     if (in.seesQuote()) {
       Bytes text = Bytes.of(TextCursor.unescape(in.quoted()));

@@ -4,15 +4,14 @@ import io.pika.core.bytes.Bytes;
 import io.pika.node.geo.GeoPoint;
 import io.pika.node.search.query.SearchBudget;
 import io.pika.node.search.query.Values;
-import io.pika.node.search.schema.Analyzer;
 import io.pika.node.search.schema.Syntax;
 import io.pika.proxy.protocol.RefusalException;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.DoubleUnaryOperator;
+import java.util.function.IntUnaryOperator;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
@@ -60,9 +59,8 @@ final class Functions {
       case PARSETIME -> row -> TimeParser.parse(first.text(row), args.get(1).text(row), row.budget());
       case GEODISTANCE -> row -> distance(args, row);
       case EXISTS -> Expression.test(row -> first.of(row) != null);
-      case UPPER ->
-        row -> first.of(row) instanceof Bytes text ? Bytes.of(text.utf8().toUpperCase(Locale.ROOT)) : null;
-      case LOWER -> row -> first.of(row) instanceof Bytes text ? Bytes.of(Analyzer.fold(text.utf8())) : null;
+      case UPPER -> row -> withCase(first.of(row), Character::toUpperCase);
+      case LOWER -> row -> withCase(first.of(row), Character::toLowerCase);
       case STRLEN -> row -> (double) Bytes.of(first.text(row)).size();
       case TO_NUMBER -> first::number;
       case TO_STR -> row -> Values.bytes(first.of(row));
@@ -90,6 +88,18 @@ final class Functions {
 
   private static String textOr(List<Expression> args, int index, String absent, ResultRow row) {
     return index < args.size() ? args.get(index).text(row) : absent;
+  }
+
+  /** As in Redis, only ASCII letters change. */
+  private static @Nullable Bytes withCase(@Nullable Object value, IntUnaryOperator change) {
+    if (!(value instanceof Bytes text)) {
+      return null;
+    }
+    byte[] changed = text.array().clone();
+    for (int i = 0; i < changed.length; i++) {
+      changed[i] = changed[i] < 0 ? changed[i] : (byte) change.applyAsInt(changed[i]);
+    }
+    return Bytes.of(changed);
   }
 
   private static @Nullable Bytes formatTime(double time, String pattern) {

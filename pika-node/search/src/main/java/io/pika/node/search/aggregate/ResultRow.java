@@ -55,6 +55,11 @@ final class ResultRow {
     return value;
   }
 
+  /** Also if its value is null. */
+  boolean has(String name) {
+    return properties.containsKey(name);
+  }
+
   ResultRow with(String name, @Nullable Object value) {
     hold(name.length() + Values.heapBytes(value));
     properties.put(name, Optional.ofNullable(value));

@@ -7,6 +7,7 @@ import io.pika.node.search.schema.Schema;
 import io.pika.node.search.schema.Syntax;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.ReplyEncoder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -88,11 +89,11 @@ public record DocumentSearch(Retrieval retrieval, int offset) implements ParsedS
       Collections.addAll(parts, Reply.simple("score"), Reply.doubleNumber(hit.score()));
     }
     if (retrieval.details().contains(Detail.SORT_KEYS)) {
-      Object value = hit.sortValue();
-      Collections.addAll(parts, Reply.simple("sortkey"),
-          value == null
-              ? Reply.NIL
-              : Reply.bulk((value instanceof Double ? "#" : "$") + Values.bytes(value).utf8()));
+      Collections.addAll(parts, Reply.simple("sortkey"), switch (hit.sortValue()) {
+        case null -> Reply.NIL;
+        case Double number -> Reply.bulk("#" + ReplyEncoder.formatDouble(number));
+        case Object text -> Reply.bulk("$" + Values.bytes(text).utf8());
+      });
     }
     if (retrieval.hasContent()) {
       Collections.addAll(parts, Reply.simple("extra_attributes"), Reply.map(hit.fields().entrySet().stream()

@@ -15,11 +15,14 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Argument forms and errors that the search commands share. */
 public final class Syntax {
   private static final MathContext SHOWN_DIGITS = new MathContext(12, RoundingMode.HALF_EVEN);
+  /** As in C's {@code %g}. */
+  private static final int MIN_PLAIN_EXPONENT = -4;
   private static final int MAX_QUOTED = 128;
 
   private Syntax() {}
@@ -80,8 +83,14 @@ public final class Syntax {
     if (!Double.isFinite(number)) {
       return Double.isNaN(number) ? "nan" : ReplyEncoder.formatDouble(number);
     }
-    return number == Math.rint(number) && Math.abs(number) < 0x1p63
-        ? Long.toString((long) number)
-        : new BigDecimal(number, SHOWN_DIGITS).stripTrailingZeros().toString().replace('E', 'e');
+    if (number == Math.rint(number) && Math.abs(number) < 0x1p63) {
+      return Long.toString((long) number);
+    }
+    BigDecimal shown = new BigDecimal(number, SHOWN_DIGITS).stripTrailingZeros();
+    int exponent = shown.precision() - shown.scale() - 1;
+    return exponent >= MIN_PLAIN_EXPONENT && exponent < SHOWN_DIGITS.getPrecision()
+        ? shown.toPlainString()
+        : shown.movePointLeft(exponent).stripTrailingZeros().toPlainString()
+            + String.format(Locale.ROOT, "e%+03d", exponent);
   }
 }
