@@ -95,11 +95,30 @@ class SearchAggregationTest {
         FT.AGGREGATE i * LIMIT 0 1 SORTBY 2 @n DESC --> (3 (n 3))
         FT.AGGREGATE i * SORTBY 1 @n MAX 1 LIMIT 1 2 --> (3 (n 2) (n 3))
         FT.AGGREGATE i * SORTBY 1 @n FILTER @n>1 LIMIT 0 2 --> (1 (n 2))
+        FT.AGGREGATE i * LIMIT 0 1 SORTBY 1 @n MAX 0 --> (3 (n 1) (n 2) (n 3))
+        FT.AGGREGATE i * LIMIT 0 0 SORTBY 1 @n MAX 1 --> (3)
         FT.AGGREGATE i * LOAD 1 @n SORTBY 0 MAX 1 --> (3 (n 1))
         FT.AGGREGATE i * LIMIT 0 2 GROUPBY 1 @n SORTBY 2 @n DESC --> (2 (n 2) (n 1))
         FT.AGGREGATE i * SORTBY 1 @n MAX 2 SORTBY 2 @n DESC --> (3 (n 2) (n 1))
         FT.AGGREGATE i * LIMIT 0 1 APPLY -@n AS m SORTBY 1 @m --> ERR Property `m` not loaded nor in schema
         """);
+  }
+
+  @Test
+  void aNullSortsFirstAndOnlySomeReducersTakeAListApart() throws IOException {
+    node.finalized();
+    Transcript.check(client,
+        """
+            FT.CREATE i SCHEMA g TAG n NUMERIC --> OK
+            HSET a g 1,2 n 1 --> 2
+            HSET b g 3,4 --> 1
+            FT.AGGREGATE i * SORTBY 1 @n --> (2 (n 1) ())
+            FT.AGGREGATE i * GROUPBY 1 @n SORTBY 1 @n --> (2 (n nil) (n 1))
+            FT.AGGREGATE i * GROUPBY 1 @n SORTBY 2 @n DESC --> (2 (n 1) (n nil))
+            FT.AGGREGATE i * GROUPBY 0 REDUCE FIRST_VALUE 3 @g BY @n AS f --> (1 (f 1,2))
+            FT.AGGREGATE i * APPLY split(@g) AS l GROUPBY 0 REDUCE COUNT_DISTINCT 1 @l AS c REDUCE SUM 1 @l AS s --> (1 (c 2 s nan))
+            FT.AGGREGATE i * APPLY split(@g) AS l GROUPBY 0 REDUCE TOLIST 1 @l AS l --> (1 (l (1 2 3 4)))
+            """);
   }
 
   @Test
@@ -147,6 +166,7 @@ class SearchAggregationTest {
     String steps = "* GROUPBY 0 REDUCE COUNT 0 AS c REDUCE SUM 1 @n AS s REDUCE MIN 1 @n AS lo REDUCE MAX 1 @n AS hi"
         + " REDUCE AVG 1 @n AS a REDUCE STDDEV 1 @n AS d REDUCE QUANTILE 2 @n 0.5 AS q REDUCE TOLIST 1 @n AS l"
         + " REDUCE COUNT_DISTINCT 1 @n AS u REDUCE FIRST_VALUE 4 @n BY @n DESC AS f REDUCE RANDOM_SAMPLE 2 @n 2 AS r"
+        + " GROUPBY 10 @c @s @lo @hi @a @d @q @u @f @r REDUCE FIRST_VALUE 1 @l AS l"
         + " GROUPBY 10 @c @s @lo @hi @a @d @q @u @f @c REDUCE FIRST_VALUE 1 @l AS l REDUCE COUNT_DISTINCT 1 @r AS r";
     Aggregation aggregation = new Aggregation(
         Syntax.argsOf(Stream.of(steps.split(" ", -1)).map(Bytes::of).toList()), schema);

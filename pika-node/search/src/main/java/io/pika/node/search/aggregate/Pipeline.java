@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -55,6 +56,8 @@ final class Pipeline {
   /** The position of the page step that follows the last GROUPBY; -1 if there is none. */
   private int pageStep = -1;
   private boolean isPageSorted;
+  /** After LIMIT 0 0, no later step brings rows back. */
+  private boolean isCountOnly;
 
   Pipeline(Schema schema) {
     this.schema = schema;
@@ -75,6 +78,7 @@ final class Pipeline {
         Step.Page page = page();
         steps.set(pageStep,
             new Step.Page(page.order(), ParsedSearch.takeCount(args), ParsedSearch.takeCount(args)));
+        isCountOnly |= page().count() == 0;
       }
       default -> {
         return false;
@@ -151,16 +155,31 @@ final class Pipeline {
 
   private void takeSort(Args args) {
     Args keys = Syntax.counted(args);
-    int max = args.takeIf("MAX") ? ParsedSearch.takeCount(args) : 0;
-    if (!keys.hasNext() && max == 0) {
+    int max = args.takeIf("MAX") ? ParsedSearch.takeCount(args) : -1;
+    if (!keys.hasNext() && max <= 0) {
       return;
     }
     // A second SORTBY sorts the result of the first.
     pageStep = isPageSorted ? -1 : pageStep;
     Step.Page page = page();
     isPageSorted = keys.hasNext();
-    steps.set(pageStep, new Step.Page(isPageSorted ? takeOrder(keys, this::useInPage) : page.order(),
-        page.offset(), max == 0 ? page.count() : max));
+    // MAX 0 takes back the count of an earlier LIMIT.
+    int count = max == 0 && page.offset() == 0 ? Step.Page.FIRST_TEN.count() : max;
+    steps.set(pageStep,
+        new Step.Page(isPageSorted ? takeOrder(keys, this::useInPage, Pipeline::withNullLeast) : page.order(),
+            page.offset(), count < 0 ? page.count() : count));
+  }
+
+  /** Missing values come last in both directions. */
+  private static Comparator<ResultRow> withNullLeast(String name, Values.Direction direction) {
+    int placeOfNull = direction == Values.Direction.ASC ? -1 : 1;
+    return Comparator
+        .<ResultRow>comparingInt(row -> row.get(name) != null ? 0 : row.has(name) ? placeOfNull : 2)
+        .thenComparing(withNullLast(name, direction));
+  }
+
+  static Comparator<ResultRow> withNullLast(String name, Values.Direction direction) {
+    return (one, other) -> direction.compare(one.get(name), other.get(name));
   }
 
   private String useInPage(String property) {
@@ -172,12 +191,11 @@ final class Pipeline {
   }
 
   /** Reads {@code property [ASC|DESC] ...}. */
-  static Comparator<ResultRow> takeOrder(Args args, UnaryOperator<String> properties) {
+  static Comparator<ResultRow> takeOrder(Args args, UnaryOperator<String> properties,
+      BiFunction<String, Values.Direction, Comparator<ResultRow>> order) {
     Syntax.checkLimit(args.remaining(), MAX_STEPS, "arguments of a sort order");
-    String name = properties.apply(args.takeText());
-    Values.Direction direction = Values.Direction.take(args);
-    Comparator<ResultRow> first = (one, other) -> direction.compare(one.get(name), other.get(name));
-    return args.hasNext() ? first.thenComparing(takeOrder(args, properties)) : first;
+    Comparator<ResultRow> first = order.apply(properties.apply(args.takeText()), Values.Direction.take(args));
+    return args.hasNext() ? first.thenComparing(takeOrder(args, properties, order)) : first;
   }
 
   private void takeGroup(Args args) {
@@ -201,6 +219,9 @@ final class Pipeline {
       if (!yielded.contains(name) && !isWholeDocument) {
         throw Retrieval.unknownProperty(name);
       }
+    }
+    if (isCountOnly) {
+      steps.add(new Step.Page(Step.Page.FIRST_TEN.order(), 0, 0));
     }
     numeric.addAll(yielded);
     for (Column column : columns) {

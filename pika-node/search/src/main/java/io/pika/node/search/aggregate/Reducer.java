@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A REDUCE clause. All reducers are exact.
@@ -48,28 +49,34 @@ record Reducer(String name, Function<SearchBudget, Accumulator<Optional<Object>>
     if (parameter < 0 || (kind == Kind.QUANTILE && parameter > 1)) {
       throw new RefusalException("ERR the argument of " + kind + " is out of range");
     }
+    Reductions.Input whole = row -> Stream.ofNullable(row.get(property));
+    Reductions.Input items = row -> whole.values(row).flatMap(Reducer::items);
     return switch (kind) {
       case COUNT -> _ -> new Reductions.Count();
       case COUNT_DISTINCT, COUNT_DISTINCTISH ->
-        budget -> new Reductions.Distinct(property, values -> (double) values.size(), budget);
-      case SUM -> _ -> new Moments(property, Moments::sum);
-      case MIN -> _ -> new Moments(property, Moments::min);
-      case MAX -> _ -> new Moments(property, Moments::max);
-      case AVG -> _ -> new Moments(property, Moments::mean);
-      case STDDEV -> _ -> new Moments(property, Moments::deviation);
-      case QUANTILE -> budget -> new Reductions.Quantile(property, parameter, budget);
-      case TOLIST -> budget -> new Reductions.Distinct(property, values -> values, budget);
-      case RANDOM_SAMPLE -> budget -> new Reductions.Sample(property, (int) parameter, budget);
+        budget -> new Reductions.Distinct(whole, values -> (double) values.size(), budget);
+      case SUM -> _ -> new Moments(whole, Moments::sum);
+      case MIN -> _ -> new Moments(whole, Moments::min);
+      case MAX -> _ -> new Moments(whole, Moments::max);
+      case AVG -> _ -> new Moments(whole, Moments::mean);
+      case STDDEV -> _ -> new Moments(items, Moments::deviation);
+      case QUANTILE -> budget -> new Reductions.Quantile(items, parameter, budget);
+      case TOLIST -> budget -> new Reductions.Distinct(items, values -> values, budget);
+      case RANDOM_SAMPLE -> budget -> new Reductions.Sample(whole, (int) parameter, budget);
       case FIRST_VALUE -> {
         Set<String> needed = new TreeSet<>(List.of(property));
         Comparator<ResultRow> order = args.takeIf("BY") ? Pipeline.takeOrder(args, each -> {
           String name = properties.apply(each);
           needed.add(name);
           return name;
-        }) : (_, _) -> 0;
+        }, Pipeline::withNullLast) : (_, _) -> 0;
         yield budget -> new Reductions.First(property,
             new FirstRows(order, 1, row -> row.only(needed), budget));
       }
     };
+  }
+
+  private static Stream<Object> items(Object value) {
+    return value instanceof List<?> list ? list.stream().map(Object.class::cast) : Stream.of(value);
   }
 }

@@ -25,13 +25,13 @@ import java.util.stream.Stream;
 final class Reductions {
   private Reductions() {}
 
-  private static Stream<Object> values(ResultRow row, String property) {
-    Object value = row.get(property);
-    return value instanceof List<?> items ? items.stream().map(Object.class::cast) : Stream.ofNullable(value);
-  }
+  /** What a reducer takes from a row. As in Redis, only some take a list apart. */
+  interface Input {
+    Stream<Object> values(ResultRow row);
 
-  private static DoubleStream numbers(ResultRow row, String property) {
-    return values(row, property).mapToDouble(Values::number).filter(number -> !Double.isNaN(number));
+    default DoubleStream numbers(ResultRow row) {
+      return values(row).mapToDouble(Values::number).filter(number -> !Double.isNaN(number));
+    }
   }
 
   /** COUNT. */
@@ -61,7 +61,7 @@ final class Reductions {
 
   /** SUM, MIN, MAX, AVG and STDDEV. Variances are combined as Chan, Golub and LeVeque describe. */
   static final class Moments implements Accumulator<Optional<Object>> {
-    private final String property;
+    private final Input input;
     private final ToDoubleFunction<Moments> shown;
     /** Only for its compensated sum. */
     private final DoubleSummaryStatistics sums = new DoubleSummaryStatistics();
@@ -71,14 +71,14 @@ final class Reductions {
     /** The sum of the squared distances from the mean. */
     private double squares;
 
-    Moments(String property, ToDoubleFunction<Moments> shown) {
-      this.property = property;
+    Moments(Input input, ToDoubleFunction<Moments> shown) {
+      this.input = input;
       this.shown = shown;
     }
 
     @Override
     public void add(ResultRow row) {
-      numbers(row, property).forEach(number -> include(1, number, number, number, 0));
+      input.numbers(row).forEach(number -> include(1, number, number, number, 0));
     }
 
     private void include(long more, double sum, double least, double greatest, double ownSquares) {
@@ -131,20 +131,20 @@ final class Reductions {
 
   /** TOLIST and COUNT_DISTINCT. The values are in the order of their first rows. */
   static final class Distinct implements Accumulator<Optional<Object>> {
-    private final String property;
+    private final Input input;
     private final Function<List<Object>, Object> shown;
     private final SearchBudget budget;
     private final Map<Object, Rank> firstSeen = new LinkedHashMap<>(2);
 
-    Distinct(String property, Function<List<Object>, Object> shown, SearchBudget budget) {
-      this.property = property;
+    Distinct(Input input, Function<List<Object>, Object> shown, SearchBudget budget) {
+      this.input = input;
       this.shown = shown;
       this.budget = budget;
     }
 
     @Override
     public void add(ResultRow row) {
-      values(row, property).forEach(value -> include(value, row.rank()));
+      input.values(row).forEach(value -> include(value, row.rank()));
     }
 
     private void include(Object value, Rank rank) {
@@ -179,21 +179,21 @@ final class Reductions {
 
   /** QUANTILE, which is exact and so keeps every number. */
   static final class Quantile implements Accumulator<Optional<Object>> {
-    private final String property;
+    private final Input input;
     private final double fraction;
     private final SearchBudget budget;
     private double[] all = new double[1];
     private int count;
 
-    Quantile(String property, double fraction, SearchBudget budget) {
-      this.property = property;
+    Quantile(Input input, double fraction, SearchBudget budget) {
+      this.input = input;
       this.fraction = fraction;
       this.budget = budget;
     }
 
     @Override
     public void add(ResultRow row) {
-      numbers(row, property).forEach(this::include);
+      input.numbers(row).forEach(this::include);
     }
 
     private void include(double number) {
@@ -226,7 +226,7 @@ final class Reductions {
 
   /** RANDOM_SAMPLE. Each value draws a lot and the lowest lots stay, so merged samples are still uniform. */
   static final class Sample implements Accumulator<Optional<Object>> {
-    private final String property;
+    private final Input input;
     private final int size;
     private final SearchBudget budget;
     private final SplittableRandom random = new SplittableRandom();
@@ -235,15 +235,15 @@ final class Reductions {
 
     private record Drawn(double lot, Object value) {}
 
-    Sample(String property, int size, SearchBudget budget) {
-      this.property = property;
+    Sample(Input input, int size, SearchBudget budget) {
+      this.input = input;
       this.size = size;
       this.budget = budget;
     }
 
     @Override
     public void add(ResultRow row) {
-      values(row, property).forEach(value -> include(new Drawn(random.nextDouble(), value)));
+      input.values(row).forEach(value -> include(new Drawn(random.nextDouble(), value)));
     }
 
     private void include(Drawn drawn) {
