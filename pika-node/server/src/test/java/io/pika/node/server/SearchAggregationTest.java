@@ -137,6 +137,22 @@ class SearchAggregationTest {
   }
 
   @Test
+  void stepsSeeTheNumbersOfPathsAndTheFirstValuesOfSortableFields() throws IOException {
+    node.finalized();
+    Transcript.check(client, """
+        FT.CREATE i ON JSON SCHEMA $.g AS g TAG SORTABLE $.b AS b TAG SORTABLE --> OK
+        JSON.SET a $ '{"n":10,"s":"10","g":["x","y"],"b":true}' --> OK
+        JSON.SET b $ '{"n":9,"s":"9","g":["x"],"b":true}' --> OK
+        FT.AGGREGATE i * LOAD 3 $.n AS n SORTBY 1 @n --> (2 (n 9) (n 10))
+        FT.AGGREGATE i * LOAD 3 $.n AS n SORTBY 1 @n DIALECT 3 --> (2 (n [9]) (n [10]))
+        FT.AGGREGATE i * LOAD 3 $.s AS s SORTBY 1 @s --> (2 (s 10) (s 9))
+        FT.AGGREGATE i * GROUPBY 2 @g @b REDUCE COUNT 0 AS c --> (1 (g x b true c 2))
+        FT.AGGREGATE i * LOAD 1 @g GROUPBY 1 @g --> (2 (g ["x","y"]) (g ["x"]))
+        FT.AGGREGATE i * FILTER "@g == 'x'" LOAD 1 @g --> (2 (g ["x","y"]) (g ["x"]))
+        """);
+  }
+
+  @Test
   void groupsAndFirstRowsNeedNoMemoryForTheirDocuments() throws IOException {
     client.call("FT.CREATE", "i", "SCHEMA", "g", "TAG", "n", "NUMERIC");
     for (int i = 0; i < DOCUMENTS; i++) {

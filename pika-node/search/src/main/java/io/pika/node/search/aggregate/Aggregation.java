@@ -50,9 +50,7 @@ public final class Aggregation implements ParsedSearch {
       yielded.add(Pipeline.SCORE);
     }
     pipeline.finish(yielded);
-    if (options.returnsAllMatches()) {
-      pipeline.computeWithFirstValues();
-    }
+    pipeline.computeWithFirstValues(options);
     if (pipeline.isWholeDocument()) {
       details.add(Detail.WHOLE_DOCUMENT);
     }

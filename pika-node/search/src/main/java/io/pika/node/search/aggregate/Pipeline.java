@@ -3,6 +3,7 @@ package io.pika.node.search.aggregate;
 import io.pika.core.bytes.Bytes;
 import io.pika.node.search.query.Hit;
 import io.pika.node.search.query.ParsedSearch;
+import io.pika.node.search.query.QueryOptions;
 import io.pika.node.search.query.Retrieval;
 import io.pika.node.search.query.Retrieval.Column;
 import io.pika.node.search.query.Values;
@@ -45,6 +46,9 @@ final class Pipeline {
   private final Set<String> folded = new TreeSet<>();
   /** Those of them that a later LOAD names. */
   private final Set<String> reloaded = new TreeSet<>();
+  /** The sortable JSON fields that a step uses before any LOAD of them, and all names that a LOAD has. */
+  private final Set<String> sortableJson = new HashSet<>();
+  private final Set<String> loaded = new HashSet<>();
   private final Set<String> numeric = new HashSet<>();
   /** The properties that steps have added after the page step. */
   private final Set<String> addedAfterPage = new HashSet<>();
@@ -123,6 +127,8 @@ final class Pipeline {
         Field field = schema.field(name);
         if (field != null && field.isNormalized() && !isWholeDocument) {
           folded.add(name);
+        } else if (field != null && field.path() != null && field.has(Field.Option.SORTABLE)) {
+          sortableJson.add(name);
         }
       }
     }
@@ -139,6 +145,7 @@ final class Pipeline {
       return;
     }
     for (Column column : Column.takeAll(Syntax.counted(args), Retrieval::withoutAt)) {
+      loaded.add(column.name());
       if (known.add(column.name())) {
         columns.add(column);
       } else if (folded.contains(column.name()) && column.source().equals(column.name())) {
@@ -224,25 +231,33 @@ final class Pipeline {
       steps.add(new Step.Page(Step.Page.FIRST_TEN.order(), 0, 0));
     }
     numeric.addAll(yielded);
-    for (Column column : columns) {
+    for (Column column : List.copyOf(columns)) {
       Field field = schema.field(column.source());
       if (field != null && field.type() == Field.Type.NUMERIC) {
         numeric.add(column.name());
+      } else if (field == null && schema.keyType() == Schema.KeyType.JSON && column.source().startsWith("$")
+          && used.contains(column.name())) {
+        // Only the document tells whether such a path has a number or a string of digits.
+        columns.add(new Column(column.source(), Column.NUMBER + column.name()));
       }
     }
   }
 
-  /** Where a JSON field is returned as the array of its matches, the steps still compute with its first value. */
-  void computeWithFirstValues() {
+  /** Steps compute with the first value of a JSON field if it is sortable and not loaded, or is returned as the array of its matches. */
+  void computeWithFirstValues(QueryOptions options) {
     List<Column> shown = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
       Column column = columns.get(i);
-      if (used.contains(column.name())) {
-        columns.set(i, new Column(column.source(), column.name(), Column.Form.FIRST_VALUE));
-        if (known.contains(column.name()) && !applied.contains(column.name())) {
-          keepInGroups(HIDDEN + column.name());
-          shown.add(new Column(column.source(), HIDDEN + column.name()));
-          steps.add(new Step.Apply(row -> row.rename(HIDDEN + column.name(), column.name())));
+      String name = column.name();
+      boolean isSortable = sortableJson.contains(name);
+      if (isSortable || (options.returnsAllMatches() && used.contains(name))) {
+        columns.set(i,
+            new Column(column.source(), name, isSortable ? Column.Form.SORT_VALUE : Column.Form.FIRST_VALUE));
+        if ((options.returnsAllMatches() || loaded.contains(name)) && known.contains(name)
+            && !applied.contains(name)) {
+          keepInGroups(HIDDEN + name);
+          shown.add(new Column(column.source(), HIDDEN + name));
+          steps.add(new Step.Apply(row -> row.rename(HIDDEN + name, name)));
         }
       }
     }
@@ -280,6 +295,12 @@ final class Pipeline {
   }
 
   private void put(ResultRow row, String name, Bytes value) {
+    if (name.startsWith(Column.NUMBER)) {
+      double number = Values.number(value);
+      // A leader of 0.3.0 also sends other values.
+      row.with(name.substring(Column.NUMBER.length()), Double.isNaN(number) ? value : number);
+      return;
+    }
     if (reloaded.contains(name)) {
       row.with(HIDDEN + name, value);
     }

@@ -69,24 +69,28 @@ public sealed interface StoredDocument {
   record Json(Entry entry, JsonDocument document) implements StoredDocument {
     @Override
     public byte @Nullable [] value(String identifier) {
-      if (identifier.equals("$")) {
-        return document.text();
-      }
+      return identifier.equals("$") ? document.text() : shown(firstMatch(identifier));
+    }
+
+    /** A missing node if there is none. */
+    public JsonNode firstMatch(String identifier) {
       List<Match> matches = document.find(Syntax.path(identifier));
-      return matches.isEmpty() ? null : shown(matches.getFirst().value());
+      return matches.isEmpty() ? JsonNodeFactory.instance.missingNode() : matches.getFirst().value();
     }
 
     /** The same, but of an array only its first element. */
-    public byte @Nullable [] firstValue(String identifier) {
-      List<Match> matches = document.find(Syntax.path(identifier));
-      if (matches.isEmpty()) {
-        return null;
-      }
-      JsonNode first = matches.getFirst().value();
-      return shown(first.isArray() ? first.path(0) : first);
+    public JsonNode firstElement(String identifier) {
+      JsonNode first = firstMatch(identifier);
+      return first.isArray() ? first.path(0) : first;
     }
 
-    private static byte @Nullable [] shown(JsonNode first) {
+    /** What Redis keeps of a sortable field: its first element, and a boolean as a word. */
+    public byte @Nullable [] sortValue(String identifier) {
+      JsonNode first = firstElement(identifier);
+      return first.isBoolean() ? JsonWriter.text(first) : shown(first);
+    }
+
+    public static byte @Nullable [] shown(JsonNode first) {
       return switch (first.getNodeType()) {
         case NULL, MISSING -> null;
         case STRING -> first.stringValue().getBytes(UTF_8);

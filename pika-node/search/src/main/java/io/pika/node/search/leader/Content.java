@@ -13,6 +13,7 @@ import io.pika.node.store.api.CacheMissException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Reads the returned fields of one hit, under its slot's lock. */
 final class Content {
@@ -61,10 +62,16 @@ final class Content {
     if (field == null && !source.startsWith("$")) {
       return null;
     }
-    if (column.form() == Retrieval.Column.Form.FIRST_VALUE) {
-      return json.firstValue(identifier);
+    boolean hasAllMatches = retrieval.options().returnsAllMatches();
+    if (column.name().startsWith(Retrieval.Column.NUMBER)) {
+      JsonNode value = hasAllMatches ? json.firstElement(identifier) : json.firstMatch(identifier);
+      return value.isNumber() ? StoredDocument.Json.shown(value) : null;
     }
-    return retrieval.options().returnsAllMatches() ? json.values(identifier) : json.value(identifier);
+    return switch (column.form()) {
+      case FIRST_VALUE -> StoredDocument.Json.shown(json.firstElement(identifier));
+      case SORT_VALUE -> json.sortValue(identifier);
+      case OF_DIALECT -> hasAllMatches ? json.values(identifier) : json.value(identifier);
+    };
   }
 
   private void add(Bytes name, byte @Nullable [] value) {

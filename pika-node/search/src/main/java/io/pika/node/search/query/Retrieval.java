@@ -32,8 +32,11 @@ public record Retrieval(Query query, QueryOptions options, @Nullable Set<Bytes> 
   public record Column(String source, String name, Form form) {
     /** How a JSON path's matches are loaded. */
     public enum Form {
-      OF_DIALECT, FIRST_VALUE
+      OF_DIALECT, FIRST_VALUE, SORT_VALUE
     }
+
+    /** Starts the name of a column that is loaded only if its JSON value is a number. Names also pass through RETURN, unlike forms. */
+    public static final String NUMBER = "\0\0";
 
     public Column(String source, String name) {
       this(source, name, Form.OF_DIALECT);
