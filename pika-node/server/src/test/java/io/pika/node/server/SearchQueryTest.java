@@ -211,6 +211,8 @@ class SearchQueryTest {
         HSET c t 'costs $5' --> 1
         FT.SEARCH i %at% NOCONTENT --> (1 a)
         FT.SEARCH i %with% --> (0)
+        HSET d t ΟΔΟΣΤΡΩΜΑ --> 1
+        FT.SEARCH i 'ΟΔΟΣ* *ΔΟΣ*' NOCONTENT --> (1 d)
         FT.SEARCH i '"costs $5"' NOCONTENT DIALECT 2 --> (1 b)
         FT.SEARCH i '@g:{new $q}' PARAMS 2 q York NOCONTENT DIALECT 2 --> (1 a)
         FT.SEARCH i '@g:{$p $q}' PARAMS 4 p new q york NOCONTENT DIALECT 2 --> (1 a)

@@ -87,8 +87,9 @@ final class FieldParser {
     boolean isSuffix = in.take("*");
     String text = fold.apply(reader.get());
     boolean isPrefix = in.ahead(0) == '*' && in.take("*");
-    if (isSuffix) {
-      return wildcard("*" + text.replaceAll("[*?\\\\]", "\\\\$0") + (isPrefix ? "*" : ""));
+    // A sigma that ends a prefix need not end the word.
+    if (isSuffix || (isPrefix && text.endsWith("ς"))) {
+      return wildcard((isSuffix ? "*" : "") + text.replaceAll("[*?\\\\]", "\\\\$0") + (isPrefix ? "*" : ""));
     }
     return isPrefix ? new Term.Prefix(text) : new Term.Word(text, null);
   }

@@ -35,6 +35,11 @@ public final class WordPattern {
     return text;
   }
 
+  /** The lower case of Σ depends on its place in the word, which a pattern does not show. */
+  private static int withOneSigma(int letter) {
+    return letter == 'ς' ? 'σ' : letter;
+  }
+
   /** After a mismatch only the last star takes one more code point, so this needs no stack. */
   boolean matches(String word, SearchBudget budget) {
     int part = 0;
@@ -46,7 +51,7 @@ public final class WordPattern {
       if (parts[part] == ANY) {
         afterStar = ++part;
         starEnd = at;
-      } else if (parts[part] == ONE || parts[part] == word.codePointAt(at)) {
+      } else if (parts[part] == ONE || withOneSigma(parts[part]) == withOneSigma(word.codePointAt(at))) {
         part++;
         at += Character.charCount(word.codePointAt(at));
       } else if (afterStar >= 0) {
