@@ -117,4 +117,12 @@ class SearchHybridTest {
             .toList()))
         .isGreaterThan(300);
   }
+
+  @Test
+  void aRangeYieldsItsDistanceOnlyWhereItsBranchMatches() throws IOException {
+    Transcript.check(client, DOCUMENTS + """
+        FT.SEARCH i '(@g:{y} @v\\-1:[VECTOR_RANGE 1 $q]=>{$YIELD_DISTANCE_AS:d}) | @n==2' PARAMS 2 q A \
+        SORTBY n RETURN 1 d DIALECT 2 --> (2 b () c (d 0))
+        """);
+  }
 }

@@ -150,7 +150,7 @@ final class SlotQuery {
 
   private @Nullable Object sortValue(Bytes key, DocumentRow row) {
     if (sortField == null) {
-      return retrieval.sortBy().isEmpty() ? null : rangeDistances(key).get(retrieval.sortBy());
+      return retrieval.sortBy().isEmpty() ? null : rangeDistances(key, row).get(retrieval.sortBy());
     }
     if (sortField.type() == Field.Type.NUMERIC) {
       return row.of(sortField).numbers().stream().findFirst().orElse(null);
@@ -162,11 +162,11 @@ final class SlotQuery {
     return Bytes.of(sortField.isNormalized() ? Analyzer.foldFully(sortKey) : sortKey);
   }
 
-  private Map<String, Double> rangeDistances(Bytes key) {
+  private Map<String, Double> rangeDistances(Bytes key, DocumentRow row) {
     Map<String, Double> distances = new LinkedHashMap<>();
     for (int i = 0; i < ranges.size(); i++) {
       Double distance = ranges.get(i).get(key);
-      if (distance != null) {
+      if (distance != null && evaluation(key, row).matchesThrough(retrieval.query(), i)) {
         distances.put(retrieval.query().ranges().get(i).alias(), distance);
       }
     }
@@ -185,7 +185,7 @@ final class SlotQuery {
       return document == null || row == null
           ? Optional.<Loaded>empty()
           : Optional.of(new Loaded(row, new Content(index.schema(), retrieval, reader.budget())
-              .load(requireNonNull(byKey.get(key)), document, rangeDistances(key))));
+              .load(requireNonNull(byKey.get(key)), document, rangeDistances(key, row))));
     }, loaded -> loaded.row.bytes() + loaded.hit.fieldBytes(),
         (key, loaded) -> match(key, loaded.row).ifPresent(_ -> visitor
             .accept(retrieval.highlighting().apply(loaded.hit, retrieval, evaluation(key, loaded.row)))));

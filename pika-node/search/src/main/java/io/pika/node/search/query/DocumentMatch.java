@@ -39,14 +39,21 @@ public record DocumentMatch(DocumentRow row, IntPredicate inRange, QueryOptions 
 
   /** The words of those parts of a clause that the document matches. */
   Stream<Clause.Text> matchedWords(Clause clause) {
+    return matchedParts(clause).filter(Clause.Text.class::isInstance).map(Clause.Text.class::cast);
+  }
+
+  /** Whether the vector range of this number is in a part of the query that the document matches. */
+  public boolean matchesThrough(Query query, int range) {
+    return matchedParts(query.filter())
+        .anyMatch(part -> part instanceof Clause.WithinRange within && within.number() == range);
+  }
+
+  private Stream<Clause> matchedParts(Clause clause) {
     if (Double.isNaN(of(clause))) {
       return Stream.empty();
     }
-    return switch (clause) {
-      case Clause.Text text -> Stream.of(text);
-      case Clause.Maybe maybe -> matchedWords(maybe.inner());
-      default -> positioned(clause).stream().flatMap(this::matchedWords);
-    };
+    List<Clause> parts = clause instanceof Clause.Maybe maybe ? List.of(maybe.inner()) : positioned(clause);
+    return parts.isEmpty() ? Stream.of(clause) : parts.stream().flatMap(this::matchedParts);
   }
 
   private long highestFrequency() {
