@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PostingBlock(long segment, byte[] stored) {
   public static final int SEGMENT_DOCUMENTS = 512;
+  private static final int NUMBERS_PER_POSTING = 4;
 
   /**
    * What BM25 needs to know of a document.
@@ -47,10 +48,13 @@ public record PostingBlock(long segment, byte[] stored) {
     forEach((offset, _, _, _) -> visitor.accept(offset));
   }
 
-  int size() {
-    int[] size = {0};
-    forEachOffset(_ -> size[0]++);
-    return size[0];
+  /** Counts the last bytes of varints, which is faster than decoding them. */
+  public int size() {
+    int continued = 0;
+    for (byte each : stored) {
+      continued -= each >> 7;
+    }
+    return (stored.length - continued) / NUMBERS_PER_POSTING;
   }
 
   /**

@@ -35,6 +35,16 @@ final class BlockCursor {
     }
   }
 
+  /** Counts the documents of one term, until it has reached a limit. */
+  static long count(IndexReader reader, byte[] term, long limit) {
+    BlockCursor cursor = new BlockCursor(reader, term, limit);
+    long count = 0;
+    while (count < limit && cursor.peek() != null) {
+      count += cursor.take().size();
+    }
+    return count;
+  }
+
   /** Null at the end. */
   @Nullable
   PostingBlock peek() {

@@ -14,7 +14,7 @@ final class DocumentNumbers {
   private long size;
 
   private BitSet offsets(long segment) {
-    return bySegment.computeIfAbsent(segment, _ -> new BitSet());
+    return bySegment.computeIfAbsent(segment, _ -> new BitSet(SEGMENT_DOCUMENTS));
   }
 
   void add(long number) {

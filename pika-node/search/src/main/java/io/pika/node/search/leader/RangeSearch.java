@@ -12,6 +12,7 @@ import io.pika.node.search.query.Hit;
 import io.pika.node.search.query.Retrieval;
 import io.pika.node.search.query.Scoring;
 import io.pika.node.search.query.SearchBudget;
+import io.pika.node.search.query.Term;
 import io.pika.node.search.query.VectorQuery;
 import io.pika.node.search.schema.Field;
 import io.pika.node.search.schema.RowWriter;
@@ -84,18 +85,23 @@ record RangeSearch(IndexReader.Target target) {
   private static long frequency(IndexReader reader, Clause.Text word) {
     Set<Integer> documents = new HashSet<>();
     DocumentNumbers numbers = new DocumentNumbers();
+    // One list has no duplicates, so it needs no set.
+    boolean isOneList = word.fields().size() == 1 && word.term() instanceof Term.Word;
+    long listed = 0;
     for (Field field : word.fields()) {
       for (byte[] terms : Nominations.postings(field, word.term()).stream().limit(1).toList()) {
         if (reader.hasPostingRows(field)) {
           reader.scan(terms, MAX_COUNTED_POSTINGS - (long) documents.size(),
               (key, _) -> documents.add((int) MurmurHash64.of(key.array(), 0)));
         }
-        if (reader.text().isPresent()) {
+        if (reader.text().isPresent() && isOneList) {
+          listed = BlockCursor.count(reader, terms, MAX_COUNTED_POSTINGS);
+        } else if (reader.text().isPresent()) {
           BlockCursor.collect(reader, terms, numbers, MAX_COUNTED_POSTINGS);
         }
       }
     }
-    return Math.min(MAX_COUNTED_POSTINGS, documents.size() + numbers.size());
+    return Math.min(MAX_COUNTED_POSTINGS, documents.size() + numbers.size() + listed);
   }
 
   RowWriter retrieve(Request command, Scoring scoring, LongConsumer holds) {
