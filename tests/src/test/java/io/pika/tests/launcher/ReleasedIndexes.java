@@ -47,7 +47,8 @@ final class ReleasedIndexes {
     for (String query : List.of("common", "w7|w8", "common pad20", "\"running w40\"", "w99*", "w20 runs")) {
       answers.add(client.call("FT.SEARCH", "texts", query, "NOCONTENT", "DIALECT", "2"));
     }
-    answers.add(client.call("FT.SEARCH", "vectors", "*=>[KNN 5 @v $q]", "NOCONTENT", "PARAMS", "2", "q", "B!"));
+    answers
+        .add(client.call("FT.SEARCH", "vectors", "*=>[KNN 5 @v $q]", "NOCONTENT", "PARAMS", "2", "q", "B!"));
     answers.add(client.call("JSON.GET", "large"));
     return answers;
   }

@@ -178,7 +178,9 @@ class PostingBlocksTest {
     createIndex();
     // "same" ties everywhere, "late" only among the last keys, and "some" has many lengths.
     load(6000, i -> "k" + (10_000 + i * 7919 % 6000),
-        i -> i % 2 == 0 ? "same " + (i * 7919 % 6000 < 5000 ? "early" : "late") : "some" + " pad".repeat(i % 300));
+        i -> i % 2 == 0
+            ? "same " + (i * 7919 % 6000 < 5000 ? "early" : "late")
+            : "some" + " pad".repeat(i % 300));
     for (String word : List.of("same", "some", "late")) {
       search(word, "LIMIT 0 10");
     }

@@ -23,7 +23,8 @@ public record JsonCases(SearchSetup setup) {
     Rounds rounds = setup.tables().apply("1 KB, P16", columns("JSON", "string"));
     rounds.measure("write",
         side -> Traffic
-            .pipelined((side.name().equals("string") ? "SET t:{key} " : "JSON.SET j:{key} $ ") + document(20)),
+            .pipelined(
+                (side.name().equals("string") ? "SET t:{key} " : "JSON.SET j:{key} $ ") + document(20)),
         DOCUMENTS, 1);
     rounds.measure("read",
         side -> Traffic.pipelined(side.name().equals("string") ? "GET t:{key}" : "JSON.GET j:{key} $"),

@@ -71,13 +71,15 @@ record IndexSize(IndexRows index) {
   /** The documents of a block have equal shares of it. */
   private long shareOfBlocks(List<Bytes> terms, long number) {
     long segment = number / PostingBlock.SEGMENT_DOCUMENTS;
-    List<Bytes> sample = terms.stream().sorted(Comparator.comparingLong(term -> MurmurHash64.of(term.array(), 0)))
+    List<Bytes> sample = terms.stream()
+        .sorted(Comparator.comparingLong(term -> MurmurHash64.of(term.array(), 0)))
         .limit(SAMPLES).toList();
     DoubleSummaryStatistics shares = new DoubleSummaryStatistics();
     CacheMissException.forEach(sample, term -> {
       byte[] name = RowNames.block(term.array(), segment);
       byte[] block = requireNonNull(index.rows().get(name));
-      shares.accept((double) (ROW_BYTES + name.length + block.length) / new PostingBlock(segment, block).size());
+      shares.accept(
+          (double) (ROW_BYTES + name.length + block.length) / new PostingBlock(segment, block).size());
     });
     return Math.round(shares.getAverage() * terms.size());
   }

@@ -162,7 +162,8 @@ public final class SlotIndexer implements DocumentIndexer {
   }
 
   private static boolean hasBackgroundWork(IndexRows index) {
-    return index.keysToBackfill() > 0 || TextState.of(index).filter(text -> text.unconverted() > 0).isPresent();
+    return index.keysToBackfill() > 0
+        || TextState.of(index).filter(text -> text.unconverted() > 0).isPresent();
   }
 
   private void convertPage(IndexRows index) {

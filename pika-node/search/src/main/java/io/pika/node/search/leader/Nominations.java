@@ -71,7 +71,8 @@ record Nominations(IndexReader reader, List<Map<Bytes, Double>> ranges) {
   private Optional<Set<Bytes>> ofWord(Clause.Text word, int limit) {
     Optional<Set<Bytes>> ofRows = union(word.fields().stream().filter(reader::hasPostingRows).toList(),
         field -> ofTerm(field, word.term(), limit), limit);
-    if (ofRows.isEmpty() || word.fields().stream().anyMatch(field -> postings(field, word.term()).isEmpty())) {
+    if (ofRows.isEmpty()
+        || word.fields().stream().anyMatch(field -> postings(field, word.term()).isEmpty())) {
       return Optional.empty();
     }
     DocumentNumbers numbers = new DocumentNumbers();
