@@ -19,7 +19,7 @@ interface VectorIndex extends Closeable {
     NONE, TAGGED
   }
 
-  /** @param effort {@code EF_RUNTIME} or {@code ef} */
+  /** The effort is {@code EF_RUNTIME} or {@code ef}. */
   record Search(Filter filter, int effort) {}
 
   /** Valid until the next wake. */
