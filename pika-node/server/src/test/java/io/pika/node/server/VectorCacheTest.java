@@ -84,6 +84,19 @@ class VectorCacheTest {
   }
 
   @Test
+  void aFilteredQueryReadsMoreCells() throws IOException {
+    client.call("FLUSHDB");
+    Transcript.check(client,
+        "FT.CREATE i SCHEMA t TAG v VECTOR HNSW 6 TYPE INT8 DIM " + DIMENSIONS
+            + " DISTANCE_METRIC L2 --> OK");
+    fill(DOCUMENTS);
+    String query = vector();
+    Answer plain = search("*=>[KNN 10 @v $q]", query);
+    assertThat(search("(-@t:{absent})=>[KNN 10 @v $q]", query).rowsRead)
+        .isBetween(1.2 * plain.rowsRead, 2 * plain.rowsRead);
+  }
+
+  @Test
   void theCellsOfASlotThatHasLeftAreFreed() throws IOException {
     search(vector());
     assertThat(cachedBytes()).isPositive();
@@ -249,9 +262,13 @@ class VectorCacheTest {
   }
 
   private Answer search(String query) throws IOException {
+    return search("*=>[KNN 10 @v $q EF_RUNTIME " + EFFORT + "]", query);
+  }
+
+  private Answer search(String text, String query) throws IOException {
     double before = counter("pika.search.rows.read");
-    String neighbors = Transcript.show(client.call("FT.SEARCH", "i",
-        "*=>[KNN 10 @v $q EF_RUNTIME " + EFFORT + "]", "NOCONTENT", "PARAMS", "2", "q", query));
+    String neighbors = Transcript
+        .show(client.call("FT.SEARCH", "i", text, "NOCONTENT", "PARAMS", "2", "q", query));
     assertThat(neighbors).startsWith("(10 ");
     return new Answer(neighbors, counter("pika.search.rows.read") - before);
   }

@@ -20,6 +20,8 @@ final class VectorScan {
   /** Times the square root of the documents: the quantized rows that a query reads at the default effort. */
   private static final int PROBE_FACTOR = 16;
   private static final int DEFAULT_NEIGHBORS = 10;
+  /** A filter asks for many candidates, and those that pass it lie in farther cells. So many of them count as one neighbor. */
+  private static final int CANDIDATES_PER_NEIGHBOR = 16;
 
   private final IndexReader reader;
   private final VectorQuery query;
@@ -59,8 +61,9 @@ final class VectorScan {
         Comparator.comparingDouble(Neighbor::distance).thenComparing(Neighbor::key),
         each -> (long) Hit.OVERHEAD_BYTES + each.key.size(), reader.budget());
     long documents = reader.state().documents();
+    double neighbors = Math.max(query.bound(), (double) count / CANDIDATES_PER_NEIGHBOR);
     double rows = Math.max((double) count, (double) query.effort() / VectorSpec.DEFAULT_EFFORT * PROBE_FACTOR
-        * Math.sqrt(documents * Math.max(1, query.bound() / DEFAULT_NEIGHBORS)));
+        * Math.sqrt(documents * Math.max(1, neighbors / DEFAULT_NEIGHBORS)));
     if (spec.algorithm() == VectorSpec.Algorithm.FLAT || documents < MIN_APPROXIMATE_DOCUMENTS
         || rows >= documents) {
       all(best::offer);
