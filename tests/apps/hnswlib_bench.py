@@ -1,4 +1,4 @@
-"""Serves hnswlib to ./pika bench search. Arguments: dimensions, neighbors, tags.
+"""Serves hnswlib to the search benchmark. Takes dimensions, neighbors, tags.
 
 A request is a line "VECTORS COMMAND [NUMBER...]", followed by that many
 vectors of 32-bit floats. The reply is one line, with the labels found.
