@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>| for each document: offset in the segment, minus the previous one | {@link Posting} |</pre>
  */
+@SuppressWarnings("ArrayRecordComponent") // The store's array is shared, and blocks are never compared.
 public record PostingBlock(long segment, byte[] stored) {
   public static final int SEGMENT_DOCUMENTS = 512;
   private static final int NUMBERS_PER_POSTING = 4;

@@ -1,5 +1,6 @@
 package io.pika.node.search.leader;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.node.search.index.PostingBlock;
 import io.pika.node.search.index.RowNames;
 import io.pika.node.store.api.ElementWalk;
@@ -16,7 +17,7 @@ final class BlockCursor {
   private final int pageBlocks;
   private Page page;
 
-  private record Page(Deque<PostingBlock> blocks, byte @Nullable [] next) {}
+  private record Page(Deque<PostingBlock> blocks, @Nullable Bytes next) {}
 
   /** @param terms from {@link RowNames#term} or {@link RowNames#termsFrom} */
   BlockCursor(IndexReader reader, byte[] terms, long pageBlocks) {
@@ -24,7 +25,7 @@ final class BlockCursor {
     this.reader = reader;
     this.end = RowNames.end(prefix);
     this.pageBlocks = Math.clamp(pageBlocks, 1, MAX_PAGE_BLOCKS);
-    this.page = new Page(new ArrayDeque<>(), prefix);
+    this.page = new Page(new ArrayDeque<>(), Bytes.of(prefix));
   }
 
   /** Adds the documents of some terms to a set, until the set has reached a size. */
@@ -48,9 +49,9 @@ final class BlockCursor {
   /** Null at the end. */
   @Nullable
   PostingBlock peek() {
-    byte[] from = page.next();
+    Bytes from = page.next();
     if (page.blocks.isEmpty() && from != null) {
-      page = reader.locked(index -> read(index.rows().walk(from, end)));
+      page = reader.locked(index -> read(index.rows().walk(from.array(), end)));
       reader.budget().read(page.blocks.size());
     }
     return page.blocks.peek();
@@ -66,7 +67,7 @@ final class BlockCursor {
     try (walk) {
       while (walk.next()) {
         if (blocks.size() == pageBlocks) {
-          return new Page(blocks, walk.name());
+          return new Page(blocks, Bytes.of(walk.name()));
         }
         blocks.add(new PostingBlock(RowNames.segmentOf(walk.name()), walk.value()));
       }

@@ -11,6 +11,12 @@ import java.util.function.IntUnaryOperator;
 /** Threads for what must not run on event loops. Each pool is bounded, in threads and in work that waits. */
 public final class ThreadPools implements AutoCloseable {
   private static final int WAITING = 512;
+  /** A search may hold a quarter of this. */
+  private static final long HEAP_PER_TABLE_THREAD = 192 << 20;
+  /** Half of them are one table's, so it can use every core if the heap has room for so many searches. */
+  private static final int TABLE_THREADS = Math.clamp(
+      Runtime.getRuntime().maxMemory() / HEAP_PER_TABLE_THREAD,
+      4, Math.max(4, 2 * Runtime.getRuntime().availableProcessors()));
 
   /** Slow password hashes: they take a tenth of a second of one core each. */
   public final ThreadPoolExecutor passwords = pool("passwords",
@@ -18,11 +24,11 @@ public final class ThreadPools implements AutoCloseable {
   /** Changes of users: they wait for the manager and compute slow hashes. */
   public final Workers users = new Workers("users", 4, WAITING);
   /** Commands over whole tables: they read the disk. One table has half of the threads at most. */
-  public final Workers ranges = new Workers("tables", 4, WAITING);
+  public final Workers ranges = new Workers("tables", TABLE_THREADS, WAITING);
   /** Commands over several slots: they wait for one answer after the other. */
   public final ThreadPoolExecutor crossing = pool("several-slots", 32);
   /** Search commands of clients: they wait for the leaders, and merge the results. */
-  public final Workers searches = new Workers("searches", 8, WAITING);
+  public final Workers searches = new Workers("searches", 2 * TABLE_THREADS, WAITING);
   /** Counting over whole tables, which nobody waits for. */
   public final Workers counts = new Workers("counts", 2, WAITING);
   /** Libraries of functions: they are read, and the manager is asked. */
