@@ -153,9 +153,13 @@ public final class SlotIndexer implements DocumentIndexer {
   public boolean backfill(KeySpace slot) {
     List<IndexRows> unfinished = catalog(slot).indexes().stream().map(index -> new IndexRows(slot, index))
         .filter(SlotIndexer::hasBackgroundWork).toList();
+    List<IndexRows> incomplete = unfinished.stream().filter(rows -> rows.keysToBackfill() > 0).toList();
     // A backfill comes first, because results are incomplete until it ends.
-    unfinished.reversed().stream().filter(rows -> rows.keysToBackfill() > 0).findFirst()
-        .ifPresentOrElse(this::backfillPage, () -> unfinished.stream().limit(1).forEach(this::convertPage));
+    if (!incomplete.isEmpty()) {
+      backfillPage(incomplete.getLast());
+    } else if (!unfinished.isEmpty()) {
+      convertPage(unfinished.getFirst());
+    }
     boolean hasMore = unfinished.stream().anyMatch(SlotIndexer::hasBackgroundWork);
     requestedConversions.invalidate(new SlotId(slot));
     return hasMore;
