@@ -168,7 +168,8 @@ class QuotaIT {
     call(client, "MSET a 1 b 2 c 3", "SET large " + "v".repeat(1_500_000));
     eventually(() -> assertThat(client.call("SETNX", "a", "2").text()).startsWith("OOM")
         .contains("max-table-size"));
-    assertThat(cluster.api().get("/alerts").good().toString()).contains("max-table-size");
+    // The list of alerts follows at the manager's next sample.
+    eventually(() -> assertThat(cluster.api().get("/alerts").good().toString()).contains("max-table-size"));
     assertThat(call(client, "GET a").text()).isEqualTo("1");
 
     call(client, "DEL large");

@@ -122,7 +122,7 @@ class SearchSessionTest {
         FT.AGGREGATE i @n:[1,1] LOAD 1 @n WITHCURSOR --> ((1 (n 1)) 0)
         FT.AGGREGATE i * WITHCURSOR COUNT 0 --> ERR COUNT must be a positive integer
         FT.CURSOR READ i x --> ERR Bad cursor ID
-        FT.CURSOR GC i 1 --> ERR Unknown or unsupported subcommand `GC`
+        FT.CURSOR gc i 1 --> ERR Unknown or unsupported subcommand `gc`
         """.replaceAll("(?<!cursor )ID", Long.toString(first.items().getLast().number())));
   }
 

@@ -249,7 +249,7 @@ public final class SearchCommands {
   private Reply cursor(Args args, Caller caller) {
     String action = args.takeUpper();
     if (!action.equals("READ") && !action.equals("DEL")) {
-      throw Syntax.unsupported("subcommand", action);
+      throw Syntax.unsupported("subcommand", args.request().text(1));
     }
     Cursors.Owner owner = caller
         .owner(caller.index(catalogs.fetch(caller.leaders), args.takeText(), UNKNOWN_INDEX));
