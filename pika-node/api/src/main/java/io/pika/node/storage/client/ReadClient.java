@@ -51,7 +51,7 @@ public final class ReadClient implements TableReads.Source {
     this(topology, channels, timeout, clock, () -> null);
   }
 
-  /** Also calls the storage server of this process, while there is one, for the reads that need not wait. */
+  /** Also calls the storage server of this process, while there is one, for most gets and the scans that need not wait. */
   public ReadClient(Topology topology, ServiceChannels channels, Duration timeout, TimeoutClock clock,
       Supplier<@Nullable LocalStorage> local) {
     this.local = local;
@@ -70,7 +70,7 @@ public final class ReadClient implements TableReads.Source {
   }
 
   private ReadRouter router(int table) {
-    return new ReadRouter(topology, connections, idle, memory, table, timeout, clock);
+    return new ReadRouter(topology, connections, idle, memory, local, table, timeout, clock);
   }
 
   /** Reads a few megabytes of whole records that the WAL has trimmed, from a record boundary on. */

@@ -10,10 +10,13 @@ import io.pika.core.model.StorageRanking;
 import io.pika.core.model.Table;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rate.Backoff;
+import io.pika.core.rpc.ReadsProto.ReadEnd;
 import io.pika.core.rpc.ReadsProto.ReadHeader;
+import io.pika.core.rpc.ReadsProto.ReadOperation;
 import io.pika.core.rpc.StorageReadsGrpc;
 import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
+import io.pika.node.storage.LocalStorage;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads;
 import java.time.Duration;
@@ -24,16 +27,23 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Chooses the storage server for each read of a table, and fails over to the others. Thread-safe. */
 final class ReadRouter implements AutoCloseable {
   /** These bound the memory of a table's replies. Small reads are many, because each may wait for the object store. */
   private static final int MAX_LARGE_READS = 32;
   private static final int MAX_SMALL_READS = 256;
+  /** A get that allows more may need {@link ReplyMemory}, which only a call reserves. */
+  private static final int MAX_LOCAL_BYTES = 2 << 20;
   private static final Duration SILENCE = Duration.ofMillis(1500);
   private static final Duration MAX_MEMORY_WAIT = Duration.ofSeconds(30);
   private static final Backoff RETRY_MS = new Backoff(10, 500);
@@ -45,6 +55,7 @@ final class ReadRouter implements AutoCloseable {
   private final ReadConnections connections;
   private final IdleCalls idle;
   private final ReplyMemory memory;
+  private final Supplier<@Nullable LocalStorage> local;
   private final int table;
   private final Duration timeout;
   private final TimeoutClock clock;
@@ -54,13 +65,14 @@ final class ReadRouter implements AutoCloseable {
   private final Map<Integer, Ranking> rankings = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
-  ReadRouter(Topology topology, ReadConnections connections, IdleCalls idle, ReplyMemory memory, int table,
-      Duration timeout, TimeoutClock clock) {
+  ReadRouter(Topology topology, ReadConnections connections, IdleCalls idle, ReplyMemory memory,
+      Supplier<@Nullable LocalStorage> local, int table, Duration timeout, TimeoutClock clock) {
     this.clock = clock;
     this.topology = topology;
     this.connections = connections;
     this.idle = idle;
     this.memory = memory;
+    this.local = local;
     this.table = table;
     this.timeout = timeout;
   }
@@ -109,13 +121,38 @@ final class ReadRouter implements AutoCloseable {
         throw StorageException.unavailable("too many reads are waiting for the storage servers");
       }
       try {
-        return readWithinMemory(withWalRecovery(header), keys, started);
+        ReadHeader whole = withWalRecovery(header);
+        List<TableReads.@Nullable Row> rows = getLocally(whole, keys, started);
+        return rows != null
+            ? new ReadCall.Result(rows, ReadEnd.getDefaultInstance())
+            : readWithinMemory(whole, keys, started);
       } finally {
         calls.release();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw StorageException.unavailable("the read was interrupted");
+    }
+  }
+
+  /** Spares a get the call to a server in this process. Null if it needs a call after all. */
+  private @Nullable List<TableReads.@Nullable Row> getLocally(ReadHeader header, List<byte[]> keys,
+      long started)
+      throws InterruptedException {
+    LocalStorage storage = local.get();
+    if (storage == null || header.getOperation() != ReadOperation.READ_GET || header.getOnlyReady()
+        || Math.max(header.getEnoughBytes(), header.getMaxValueBytes()) > MAX_LOCAL_BYTES) {
+      return null;
+    }
+    Future<@Nullable List<TableReads.@Nullable Row>> rows = storage.submit(header, keys);
+    try {
+      return rows.get(Math.min(SILENCE.toNanos(), clock.remainingNanos(started, timeout) / 4),
+          TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException _) {
+      // A call reports whether the server still makes progress.
+      return null;
+    } finally {
+      rows.cancel(false);
     }
   }
 

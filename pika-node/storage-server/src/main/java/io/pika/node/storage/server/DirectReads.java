@@ -1,5 +1,6 @@
 package io.pika.node.storage.server;
 
+import io.pika.core.rpc.ReadsProto.ReadHeader;
 import io.pika.node.storage.LocalStorage;
 import io.pika.node.storage.TableReads;
 import io.pika.node.storage.file.ReadMode;
@@ -8,16 +9,30 @@ import io.pika.node.storage.read.TableReader;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the compute node of the same process on its own threads, as far as that needs no waiting. Thread-safe. */
+/** Serves the compute node of the same process without a call: on its own threads, as far as that needs no waiting. Thread-safe. */
 final class DirectReads implements LocalStorage {
   private final OpenTables tables;
+  private final Pool pool;
   private final LongAdder reads = new LongAdder();
 
-  DirectReads(OpenTables tables) {
+  /** Runs the gets that wait. */
+  interface Pool {
+    /** See {@link LocalStorage#submit}. */
+    Future<@Nullable List<TableReads.@Nullable Row>> submit(ReadHeader get, List<ByteBuffer> keys);
+  }
+
+  DirectReads(OpenTables tables, Pool pool) {
     this.tables = tables;
+    this.pool = pool;
+  }
+
+  @Override
+  public Future<@Nullable List<TableReads.@Nullable Row>> submit(ReadHeader get, List<byte[]> keys) {
+    return pool.submit(get, keys.stream().map(ByteBuffer::wrap).toList());
   }
 
   @Override

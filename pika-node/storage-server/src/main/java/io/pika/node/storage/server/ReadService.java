@@ -43,12 +43,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,7 +91,9 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
     this.owned = owned;
     topology = options.topology();
     tables = new OpenTables(options, context);
-    direct = new DirectReads(tables);
+    // Beside a request to an object store, a call costs little.
+    direct = new DirectReads(tables,
+        options.storeDirectory() == null ? (_, _) -> CompletableFuture.completedFuture(null) : this::submit);
     blocks = context.blocks();
   }
 
@@ -227,10 +232,43 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
       unanswered.remove(keepAlive);
       keys.close();
       if (header.getOperation() != ReadOperation.READ_WARM) {
-        reads.increment();
-        readNanos.add(System.nanoTime() - startedNanos);
+        count(startedNanos);
       }
     }
+  }
+
+  private Future<@Nullable List<TableReads.@Nullable Row>> submit(ReadHeader get, List<ByteBuffer> keys) {
+    CompletableFuture<@Nullable List<TableReads.@Nullable Row>> result = new CompletableFuture<>();
+    long startedNanos = System.nanoTime();
+    if (!queue.offer(Share.of(topology, get.getTable()), () -> serve(get, keys, result, startedNanos))) {
+      result.complete(null);
+    }
+    return result;
+  }
+
+  private void serve(ReadHeader get, List<ByteBuffer> keys,
+      CompletableFuture<@Nullable List<TableReads.@Nullable Row>> result, long startedNanos) {
+    if (result.isCancelled()) {
+      return;
+    }
+    RowList found = RowList.forBlockingGet(
+        new TableReads.Limits(get.getMaxEntries(), get.getEnoughBytes(), get.getMaxValueBytes()));
+    try (OpenTables.Handle table = tables.acquire(get.getTable(), get.getWalRecovery())) {
+      long misses = table.reader.misses();
+      boolean _ = executeAndReport(table, get, keys, found);
+      count(startedNanos);
+      result.complete(found.rows);
+      warmIndex(table, get, table.reader.misses() == misses);
+    } catch (StorageException | RuntimeException e) {
+      LOG.debug("A read of table {} failed, and is left to a call", get.getTable(), e);
+    } finally {
+      result.complete(null);
+    }
+  }
+
+  private void count(long startedNanos) {
+    reads.increment();
+    readNanos.add(System.nanoTime() - startedNanos);
   }
 
   private static List<ByteBuffer> fields(ByteBuffer encoded) {

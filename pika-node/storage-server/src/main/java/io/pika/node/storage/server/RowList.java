@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the rows of a read that does not wait. Adding one cannot fail halfway, as sending it could. One thread. */
+/** Collects the rows of a read that has no stream. Adding one cannot fail halfway, as sending it could. One thread. */
 final class RowList implements RowSink {
   /** Longer rows are left to a blocking read, which charges them to their tenant. */
   private static final int MAX_ROW_BYTES = 128 << 10;
@@ -17,20 +17,27 @@ final class RowList implements RowSink {
   final List<TableReads.@Nullable Row> rows = new ArrayList<>();
   private final TableReads.Limits limits;
   private final boolean keepsKeys;
+  private final int maxRowBytes;
   private long bytes;
 
-  private RowList(TableReads.Limits limits, boolean keepsKeys) {
+  private RowList(TableReads.Limits limits, boolean keepsKeys, int maxRowBytes) {
     this.limits = limits;
     this.keepsKeys = keepsKeys;
+    this.maxRowBytes = maxRowBytes;
   }
 
   static RowList forScan(TableReads.Limits limits) {
-    return new RowList(limits, true);
+    return new RowList(limits, true, MAX_ROW_BYTES);
   }
 
   /** Its rows have empty keys. */
   static RowList forGet(TableReads.Limits limits) {
-    return new RowList(limits, false);
+    return new RowList(limits, false, MAX_ROW_BYTES);
+  }
+
+  /** The same for a get that may wait. Only the limits bound its rows. */
+  static RowList forBlockingGet(TableReads.Limits limits) {
+    return new RowList(limits, false, Integer.MAX_VALUE);
   }
 
   @Override
@@ -41,7 +48,7 @@ final class RowList implements RowSink {
   @Override
   public void add(ByteBuffer key, ByteBuffer value, int valueLength) {
     int valueBytes = Math.min(valueLength, maxValueBytes());
-    if ((long) key.limit() + valueBytes > MAX_ROW_BYTES) {
+    if ((long) key.limit() + valueBytes > maxRowBytes) {
       throw new WouldBlockException();
     }
     bytes += key.limit() + valueBytes;
