@@ -159,6 +159,17 @@ class SearchSessionTest {
   }
 
   @Test
+  void theCursorsOfAnIndexThatIsGoneDoNotCount() throws IOException {
+    for (String removal : List.of("FT.DROPINDEX i DD", "FLUSHDB", "FLUSHALL")) {
+      Transcript.check(client, NUMBERS);
+      for (int i = 0; i < 128; i++) {
+        assertThat(id(open("@n", 300_000))).isPositive();
+      }
+      Transcript.check(client, removal + " --> OK");
+    }
+  }
+
+  @Test
   void aCursorIsChargedToItsTenantUntilItEndsOrExpires() throws IOException {
     Transcript.check(client, NUMBERS);
     client.call("HSET", "e", "wide", "x".repeat(2 << 20));

@@ -6,6 +6,7 @@ import io.pika.node.search.aggregate.AggregateResult;
 import io.pika.node.search.aggregate.CursorOptions;
 import io.pika.node.search.query.Hit;
 import io.pika.node.search.query.SearchBudget;
+import io.pika.node.search.schema.Catalog;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -58,9 +60,22 @@ final class Cursors {
     return page(new AggregateResult(result.total(), result.rows().subList(0, options.count())), cursor.id);
   }
 
+  /** Drops the cursors whose index is gone, because nobody can read or delete those. Fetches the catalog only if the table has cursors. */
+  void dropOrphans(int table, Supplier<Catalog> catalogs) {
+    // Listed first, so that the catalog is not older than any of them.
+    List<Cursor> cursors = ofTable(table);
+    if (!cursors.isEmpty()) {
+      Catalog catalog = catalogs.get();
+      cursors.stream().filter(cursor -> catalog.withId(cursor.owner.index).isEmpty()).forEach(Cursor::evict);
+    }
+  }
+
+  private List<Cursor> ofTable(int table) {
+    return open.values().stream().filter(each -> each.owner.table == table).toList();
+  }
+
   private synchronized boolean register(Cursor cursor) {
-    List<Cursor> ofTable = open.values().stream().filter(each -> each.owner.table == cursor.owner.table)
-        .toList();
+    List<Cursor> ofTable = ofTable(cursor.owner.table);
     if (ofTable.size() >= MAX_PER_TABLE
         || cursor.bytes + ofTable.stream().mapToLong(each -> each.bytes).sum() > MAX_BYTES_PER_TABLE
         || open.putIfAbsent(cursor.id, cursor) != null) {

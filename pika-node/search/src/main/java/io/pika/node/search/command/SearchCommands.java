@@ -154,9 +154,10 @@ public final class SearchCommands {
       leaders.apply(SearchStep.AGGREGATE).forEach(partial::merge);
       return partial.finish();
     }).orElseGet(() -> aggregation.run(matches.get().hits, budget));
-    return aggregation.cursor()
-        .map(options -> cursors.open(caller.owner(index), result, options, caller.charges))
-        .orElseGet(result::reply);
+    return aggregation.cursor().map(options -> {
+      cursors.dropOrphans(caller.leaders.table(), () -> catalogs.fetch(caller.leaders));
+      return cursors.open(caller.owner(index), result, options, caller.charges);
+    }).orElseGet(result::reply);
   }
 
   /** Collects the statistics that scores need. The result runs a step of the query with them. */

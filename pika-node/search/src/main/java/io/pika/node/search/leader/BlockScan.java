@@ -22,8 +22,6 @@ import java.util.function.IntToDoubleFunction;
  */
 final class BlockScan {
   private static final double NO = Double.NaN;
-  /** The pages of all cursors together. A block has at most 5 KB. */
-  private static final int BUFFERED_BLOCKS = 2048;
 
   private final IndexReader reader;
   private final Scoring scoring;
@@ -160,7 +158,7 @@ final class BlockScan {
       for (Field field : word.text.fields().stream().filter(TextState::hasBlocks).toList()) {
         byte[] term = Nominations.postings(field, word.text.term()).getFirst();
         sources.add(new Source(word, field.weight(), word.text.term().stemIn(field) != null,
-            new BlockCursor(reader, term, BUFFERED_BLOCKS / count)));
+            new BlockCursor(reader, term, BlockCursor.MAX_BUFFERED_BLOCKS / count)));
       }
     }
     return sources;
@@ -169,6 +167,14 @@ final class BlockScan {
   /** Visits the matches in the order of their numbers. Returns false if the visitor has stopped it. */
   boolean run(Visitor visitor) {
     List<Source> sources = open();
+    try {
+      return scan(sources, visitor);
+    } finally {
+      sources.forEach(source -> source.cursor.close());
+    }
+  }
+
+  private boolean scan(List<Source> sources, Visitor visitor) {
     for (long segment = firstSegment(sources); segment != Long.MAX_VALUE; segment = firstSegment(sources)) {
       load(sources, segment);
       reader.budget().spend(sources.size() + (long) candidates.cardinality() * words.size() / 8);
