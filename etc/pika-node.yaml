@@ -19,6 +19,7 @@
 #storage-cache: 2gb                              # storage: local disk for hot data and temporary files
 #cache-directory-store: auto                     # storage: auto caches only a directory on a network file system
 #compute-cache: 1gb                              # compute: cache of the data read from storage servers
+#vector-cache: 0                                 # heap for approximate vector search; 0: an eighth
 #unit-millicores: 250                            # compute: CPU time of one capacity unit
 #unit-cache: 64mb                                # compute: page cache of one capacity unit
 #host-units: 0                                   # compute: capacity units of the machine; 0: by its CPUs

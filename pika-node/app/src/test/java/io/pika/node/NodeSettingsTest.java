@@ -90,6 +90,7 @@ class NodeSettingsTest {
       storage-cache: 2gb
       cache-directory-store: auto
       compute-cache: 1gb
+      vector-cache: 0
       wal-table-limit: 256mb
       wake-timeout: 30s
       metering: yes

@@ -21,6 +21,7 @@ import io.pika.node.server.local.RangeRunner;
 import io.pika.node.server.local.ThreadPools;
 import io.pika.node.server.routing.SearchRouter;
 import io.pika.node.server.spi.ServerParts;
+import io.pika.node.settings.NodeSettings;
 import io.pika.proxy.routing.Router;
 import io.pika.proxy.routing.RouterOptions;
 import java.util.List;
@@ -29,9 +30,6 @@ import java.util.function.IntFunction;
 
 /** Wires the commands over whole tables, among them both halves of search. */
 final class TableWideCommands implements MeterBinder {
-  /** The part of the heap that cached vectors may take. */
-  private static final int VECTOR_CACHE_DIVISOR = 10;
-
   private final ServerParts parts;
   private final ThreadPools pools;
   private final TenantMemory memory;
@@ -42,8 +40,14 @@ final class TableWideCommands implements MeterBinder {
     this.parts = parts;
     this.pools = pools;
     this.memory = memory;
-    this.indexer = new SlotIndexer(new CellCache(Runtime.getRuntime().maxMemory() / VECTOR_CACHE_DIVISOR,
-        parts.timer(), parts.leadership(), new WorkerShares(parts.topology(), parts.self())::shareOf));
+    this.indexer = new SlotIndexer(
+        new CellCache(vectorCacheBytes(parts.settings().get(NodeSettings.VECTOR_CACHE)),
+            parts.timer(), parts.leadership(), new WorkerShares(parts.topology(), parts.self())::shareOf));
+  }
+
+  private static long vectorCacheBytes(long setting) {
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    return setting == 0 ? heapBytes / 8 : Math.min(setting, heapBytes / 4);
   }
 
   /** What this node runs for the slots that it leads. */

@@ -240,6 +240,9 @@ public final class NodeSettings {
       "Role compute: memory for the read caches, at most what the memory setting leaves for them. A standalone server"
           + " defaults to all of that.")
       .between("64kb", "1024gb").since("0.2");
+  public static final Setting<Long> VECTOR_CACHE = Setting.bytes("vector-cache", "0",
+      "Heap for the vectors that approximate searches have read, at most a quarter of it. 0 means an eighth.")
+      .since("0.4");
   public static final Setting<Duration> COMPUTE_REHEARSAL = Setting.duration("compute-rehearsal", "10s",
       "Role compute: how long a process in the pool runs a sample workload, so that its first table finds compiled code. It"
           + " pauses while the machine is busy, and ends when a table is assigned. 0s disables it.")
@@ -315,7 +318,7 @@ public final class NodeSettings {
       BACKGROUND_LATENCY, BACKGROUND_MIN_CPU, OBJECT_STORE,
       S3_ENDPOINT, S3_REGION, S3_CA_FILE, UPLOAD_INTERVAL, SMALL_UPLOAD_INTERVAL, HISTORY_RATIO,
       HISTORY_ALLOWANCE,
-      STORAGE_CACHE, CACHE_DIRECTORY_STORE, COMPUTE_CACHE, WAL_TABLE_LIMIT, WAKE_TIMEOUT,
+      STORAGE_CACHE, CACHE_DIRECTORY_STORE, COMPUTE_CACHE, VECTOR_CACHE, WAL_TABLE_LIMIT, WAKE_TIMEOUT,
       METERING, THROTTLE_MAX_DELAY, UNIT_MILLICORES, UNIT_CACHE, HOST_UNITS, COMPUTE_REHEARSAL,
       SHUTDOWN_TIMEOUT, MEMORY,
       NOTIFY_KEYSPACE_EVENTS,

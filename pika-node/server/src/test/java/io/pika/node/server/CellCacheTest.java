@@ -42,7 +42,8 @@ class CellCacheTest {
       boolean[] cached = {true};
       cells.scan(field, cell, visitor -> {
         cached[0] = false;
-        visitor.accept(new CellPage(field, Collections.nCopies(rows, Map.entry(Bytes.EMPTY, new byte[10]))));
+        visitor.accept(new CellPage(field, Collections.nCopies(rows, Map.entry(Bytes.EMPTY, new byte[10])),
+            CellPage.Form.QUANTIZED));
         whileReading.run();
       }, page -> assertThat(page.vectors().size()).isEqualTo(rows));
       return cached[0];

@@ -36,6 +36,8 @@ public final class CellCache {
   private static final int MAX_IDLE_SWEEPS = 300;
   /** One cell may take this part of the cache. Equal vectors share a cell, however many they are. */
   private static final int CELL_DIVISOR = 16;
+  /** The quantized vectors of one index in one slot may take this part of the cache. */
+  private static final int INDEX_DIVISOR = 2;
   /** An account that would evict its own cells keeps one of so many. Replacing them at every miss would only burden the collector. */
   private static final int ADMIT_EVERY = 16;
   private static final int CELL_OVERHEAD_BYTES = 200;
@@ -94,6 +96,14 @@ public final class CellCache {
   /** The rows that queries have read from the store because their cell was not cached. */
   public long loadedRows() {
     return loadedRows.sum();
+  }
+
+  /** The form for the pages of an index: signs if its quantized vectors would crowd the cache. Those are faster, and need no further reads. */
+  public CellPage.Form formFor(Field field, long documents) {
+    int dimensions = field.vector().dimensions();
+    return dimensions >= SignCodes.MIN_DIMENSIONS && documents > maxBytes / INDEX_DIVISOR / dimensions
+        ? CellPage.Form.SIGNS
+        : CellPage.Form.QUANTIZED;
   }
 
   /** Returns the cells that one query may use. Under the slot's lock. */

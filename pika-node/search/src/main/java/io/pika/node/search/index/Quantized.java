@@ -1,5 +1,6 @@
 package io.pika.node.search.index;
 
+import io.pika.node.search.schema.VectorSpec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -42,18 +43,27 @@ public final class Quantized {
   }
 
   static Quantized mean(List<Quantized> vectors) {
-    float[] sum = new float[vectors.getFirst().stored.length - TRAILER_BYTES];
-    for (Quantized vector : vectors) {
-      float weight = vector.scale / vectors.size();
-      for (int i = 0; i < sum.length; i++) {
-        sum[i] += vector.stored[i] * weight;
-      }
-    }
-    return of(sum);
+    return of(meanOf(vectors.getFirst().stored.length - TRAILER_BYTES,
+        vectors.stream().map(Quantized::stored).toList()));
   }
 
-  private static float scaleOf(byte[] row) {
+  static float[] meanOf(int dimensions, List<byte[]> rows) {
+    float[] sum = new float[dimensions];
+    for (byte[] row : rows) {
+      float weight = scaleOf(row) / rows.size();
+      for (int i = 0; i < sum.length; i++) {
+        sum[i] += row[i] * weight;
+      }
+    }
+    return sum;
+  }
+
+  static float scaleOf(byte[] row) {
     return ByteBuffer.wrap(row).getFloat(row.length - TRAILER_BYTES);
+  }
+
+  static float squaredLengthOf(byte[] row) {
+    return ByteBuffer.wrap(row).getFloat(row.length - Float.BYTES);
   }
 
   byte[] stored() {
@@ -62,7 +72,12 @@ public final class Quantized {
 
   /** Orders stored vectors as their Euclidean distances from this one do. */
   float rank(byte[] other) {
+    return rank(other, VectorSpec.Metric.L2);
+  }
+
+  /** The {@link VectorBlock.Probe#rank} of a stored vector. */
+  public float rank(byte[] other, VectorSpec.Metric metric) {
     float product = VectorUtil.dotProduct(padded, other) * scale * scaleOf(other);
-    return ByteBuffer.wrap(other).getFloat(other.length - Float.BYTES) - 2 * product;
+    return metric == VectorSpec.Metric.IP ? -product : squaredLengthOf(other) - 2 * product;
   }
 }

@@ -50,6 +50,10 @@ public final class RowNames {
         .array();
   }
 
+  public static byte[] member(Field field, int cell, Bytes key) {
+    return join(members(field, cell), key.array());
+  }
+
   public static byte[] members(Field field, int cell) {
     return ofCell(MEMBER, field, cell);
   }

@@ -11,7 +11,7 @@ import java.util.List;
  *
  * <pre>| component i8 ... | zeros, up to a whole int | scale f32 | squared length f32 | the next vector ...</pre>
  */
-public final class VectorBlock {
+public final class VectorBlock implements CellVectors {
   private static final int TRAILER_INTS = Quantized.TRAILER_BYTES / Integer.BYTES;
 
   private final int dimensions;
@@ -34,6 +34,7 @@ public final class VectorBlock {
     }
   }
 
+  @Override
   public int size() {
     return packed.length / stride;
   }
@@ -42,7 +43,8 @@ public final class VectorBlock {
     return dimensions;
   }
 
-  int bytes() {
+  @Override
+  public int bytes() {
     return packed.length * Integer.BYTES;
   }
 

@@ -58,17 +58,14 @@ record VectorCells(IndexRows index, Field field, Centroids.Loader centroids) {
     return RowNames.join(RowNames.ofField('l', field), key.array());
   }
 
-  private byte[] member(Bytes key, int cell) {
-    return RowNames.join(RowNames.members(field, cell), key.array());
-  }
-
   private void place(Bytes key, Quantized vector, int cell) {
-    CellCache.write(index, field, cell, () -> index.rows().put(member(key, cell), vector.stored()));
+    CellCache.write(index, field, cell,
+        () -> index.rows().put(RowNames.member(field, cell, key), vector.stored()));
     index.rows().put(location(key), new RowWriter().number(cell).toArray());
   }
 
   private void leave(Bytes key, int cell) {
-    CellCache.write(index, field, cell, () -> index.rows().delete(member(key, cell)));
+    CellCache.write(index, field, cell, () -> index.rows().delete(RowNames.member(field, cell, key)));
   }
 
   private Size size(int cell) {

@@ -133,16 +133,20 @@ final class IndexReader {
   }
 
   /** The approximate index of a field, for one query. */
-  record Cells(Field field, Centroids centroids, CellCache.Cells cached) {}
+  record Cells(Field field, Centroids centroids, CellCache.Cells cached, CellPage.Form form) {}
+
+  /** A document's row in a cell. */
+  record Member(int cell, Bytes key) {}
 
   Cells cells(Field field) {
     return locked(index -> new Cells(field, target.indexer.centroids().load(index, field),
-        target.indexer.cells().open(index, target.id, target.task.epoch())));
+        target.indexer.cells().open(index, target.id, target.task.epoch()),
+        target.indexer.cells().formFor(field, state().documents())));
   }
 
   /** Cached rows count as read, so that the cost of a query does not depend on the cache. */
   void scanCell(Cells cells, int cell, Consumer<CellPage> visitor) {
-    CellCache.Source source = pages -> readCell(cells.field, cell, pages);
+    CellCache.Source source = pages -> readCell(cells, cell, pages);
     Consumer<CellPage> counting = page -> {
       budget().read(page.vectors().size());
       visitor.accept(page);
@@ -155,15 +159,24 @@ final class IndexReader {
     }
   }
 
-  private void readCell(Field field, int cell, Consumer<CellPage> visitor) {
+  private void readCell(Cells cells, int cell, Consumer<CellPage> visitor) {
+    Field field = cells.field;
     byte[] prefix = RowNames.members(field, cell);
     for (byte[] next = prefix; next != null;) {
       byte[] from = next;
       Page<byte[]> page = locked(index -> readPage(index, index.rows().walk(from, RowNames.end(prefix)),
           CellPage.maxRows(field), (_, _, value) -> value));
-      visitor.accept(new CellPage(field, page.items));
+      visitor.accept(new CellPage(field, page.items, cells.form));
       next = page.nextName();
     }
+  }
+
+  /** Visits the quantized vectors of those that are still in their cells. */
+  void members(Field field, List<Member> members, BiConsumer<Member, byte[]> visitor) {
+    readEach(members,
+        (index, member) -> Optional
+            .ofNullable(index.rows().get(RowNames.member(field, member.cell, member.key))),
+        stored -> stored.length, visitor);
   }
 
   long scan(byte[] prefix, long limit, BiConsumer<Bytes, byte[]> visitor) {

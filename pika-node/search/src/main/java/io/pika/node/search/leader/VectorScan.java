@@ -5,6 +5,7 @@ import io.pika.node.search.index.CellPage;
 import io.pika.node.search.index.IndexRows;
 import io.pika.node.search.index.Quantized;
 import io.pika.node.search.index.RowNames;
+import io.pika.node.search.index.SignCodes;
 import io.pika.node.search.index.VectorBlock;
 import io.pika.node.search.query.Hit;
 import io.pika.node.search.query.VectorQuery;
@@ -76,21 +77,28 @@ final class VectorScan {
 
   /** Offers the vectors of the nearest cells, until it has seen so many rows. */
   private void scanCells(double rows, Best<Neighbor> best) {
-    VectorBlock.Probe probe = new VectorBlock.Probe(Quantized.of(query.vector()), spec.metric());
+    Quantized quantized = Quantized.of(query.vector());
+    VectorBlock.Probe probe = new VectorBlock.Probe(quantized, spec.metric());
+    Rescoring rescoring = new Rescoring(reader, query.field(), quantized, best);
     IndexReader.Cells cells = reader.cells(query.field());
     int[] order = cells.centroids().nearestFirst(probe);
     long[] seen = {0};
     for (int i = 0; i < order.length && seen[0] < rows; i++) {
-      reader.scanCell(cells, order[i], page -> {
-        offer(page, probe, best);
+      int cell = order[i];
+      reader.scanCell(cells, cell, page -> {
+        switch (page.vectors()) {
+          case VectorBlock vectors -> offer(page, vectors, probe, best);
+          case SignCodes codes -> rescoring.add(cell, page, codes);
+        }
         seen[0] += page.vectors().size();
       });
     }
+    rescoring.finish();
   }
 
   /** A hot path. It allocates only for a vector that is among the best so far. */
-  private static void offer(CellPage page, VectorBlock.Probe probe, Best<Neighbor> best) {
-    VectorBlock vectors = page.vectors();
+  private static void offer(CellPage page, VectorBlock vectors, VectorBlock.Probe probe,
+      Best<Neighbor> best) {
     int size = vectors.size();
     Neighbor last = best.last();
     for (int row = 0; row < size; row++) {
