@@ -98,7 +98,7 @@ public final class CellCache {
     return loadedRows.sum();
   }
 
-  /** The form for the pages of an index: signs if its quantized vectors would crowd the cache. Those are faster, and need no further reads. */
+  /** The form for the pages of an index. Quantized vectors need no further reads, so signs are only for one that would crowd the cache. */
   public CellPage.Form formFor(Field field, long documents) {
     int dimensions = field.vector().dimensions();
     return dimensions >= SignCodes.MIN_DIMENSIONS && documents > maxBytes / INDEX_DIVISOR / dimensions
