@@ -107,6 +107,7 @@ class SearchHybridTest {
         COMBINE LINEAR 2 ALPHA 1 --> ERR LINEAR needs both ALPHA and BETA, or neither
         FILTER 'fox) | (owl' --> ERR Syntax error...
         FILTER '*=>[KNN 1 @v\\-1 $q]' --> ERR FT.HYBRID takes a vector only in its VSIM clause
+        NOSORT SORTBY 1 @n --> ERR NOSORT is not allowed with SORTBY
         SORTBY 1 @nosuch --> ERR Property `nosuch` not loaded nor in schema
         LOAD * LOAD 3 @n AS m --> ERR LOAD * cannot rename `n`; name the fields
         """);

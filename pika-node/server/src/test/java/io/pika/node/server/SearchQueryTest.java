@@ -72,6 +72,26 @@ class SearchQueryTest {
   }
 
   @Test
+  void aConditionThatCouldNeverMatchIsRefused() throws IOException {
+    Transcript.check(client,
+        """
+            FT.CREATE i SCHEMA g TAG t TEXT e TEXT INDEXEMPTY f TAG INDEXEMPTY n NUMERIC \
+            v VECTOR FLAT 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2 p VECTOR FLAT 6 TYPE INT8 DIM 1 DISTANCE_METRIC IP --> OK
+            HSET a g "" t "" e "" f "" n 5 v A p A --> 7
+            FT.SEARCH i '@g:{x|""}' DIALECT 2 --> ERR Use `INDEXEMPTY` in field creation...
+            FT.SEARCH i '-@t:""' DIALECT 2 --> ERR Use `INDEXEMPTY` in field creation...
+            FT.SEARCH i '@t:($p)' PARAMS 2 p "" DIALECT 2 --> ERR Use `INDEXEMPTY` in field creation...
+            FT.SEARCH i '@t|e:"" @f:{""}' NOCONTENT DIALECT 2 --> (1 a)
+            FT.SEARCH i '@g:{$p} | @f:{$p}' PARAMS 2 p "" NOCONTENT DIALECT 2 --> (1 a)
+            FT.SEARCH i '@n:[(5]' DIALECT 2 --> ERR Syntax error...
+            FT.SEARCH i '@n!=(5' DIALECT 2 --> ERR Syntax error...
+            FT.SEARCH i '@n:[5] @n:[(4 5]' NOCONTENT DIALECT 2 --> (1 a)
+            FT.SEARCH i '@v:[VECTOR_RANGE -1 $q]' PARAMS 2 q A DIALECT 2 --> ERR negative radius (-1) given in a range query
+            FT.SEARCH i '@p:[VECTOR_RANGE -1 $q]' PARAMS 2 q A NOCONTENT DIALECT 2 --> (1 a)
+            """);
+  }
+
+  @Test
   void aNumberIsOneWordWithItsSignAndPoint() throws IOException {
     Transcript.check(client, """
         FT.CREATE i SCHEMA t TEXT --> OK

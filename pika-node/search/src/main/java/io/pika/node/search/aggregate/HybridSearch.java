@@ -63,6 +63,7 @@ public final class HybridSearch {
 
   private void takeRest(Args args) {
     boolean hasDefaultLimit = true;
+    boolean isSorted = false;
     while (args.hasNext()) {
       String word = args.takeUpper();
       switch (word) {
@@ -76,6 +77,7 @@ public final class HybridSearch {
         }
         default -> {
           hasLoad |= word.equals("LOAD");
+          isSorted |= word.equals("SORTBY");
           if (!pipeline.take(word, args)) {
             throw Syntax.unsupported("argument", word);
           }
@@ -84,6 +86,8 @@ public final class HybridSearch {
     }
     if (hasDefaultLimit) {
       pipeline.page();
+    } else if (isSorted) {
+      throw new RefusalException("ERR NOSORT is not allowed with SORTBY");
     }
   }
 

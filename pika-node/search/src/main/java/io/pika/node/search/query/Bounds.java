@@ -24,6 +24,9 @@ final class Bounds {
   }
 
   static Clause compared(Field field, String operator, String value) {
+    if (value.startsWith("(")) {
+      throw new RefusalException("ERR Syntax error: only a range with two bounds can exclude one");
+    }
     return switch (operator) {
       case "==" -> range(field, value, value);
       case "!=" -> new Clause.Not(range(field, value, value));

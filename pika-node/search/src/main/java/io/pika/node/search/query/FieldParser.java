@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.pika.node.search.schema.Analyzer;
 import io.pika.node.search.schema.Field;
 import io.pika.node.search.schema.Syntax;
+import io.pika.node.search.schema.VectorSpec;
 import io.pika.proxy.protocol.RefusalException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -51,10 +52,25 @@ final class FieldParser {
   private Clause tags(Field field) {
     List<Clause> tags = new ArrayList<>();
     do {
-      tags.add(new Clause.Tag(field, term(this::tag, field::foldTag)));
+      // As in Redis, an empty parameter is no error here.
+      boolean isQuoted = in.seesQuote();
+      Term tag = term(this::tag, field::foldTag);
+      if (isQuoted) {
+        checkIndexed(tag, List.of(field));
+      }
+      tags.add(new Clause.Tag(field, tag));
     } while (in.take("|"));
     in.expect("}");
     return new Clause.Or(tags);
+  }
+
+  /** Refuses a search for the empty string in fields that leave it out, because that would miss the documents that have it. */
+  static void checkIndexed(Term term, List<Field> fields) {
+    if (term instanceof Term.Word word && word.text().isEmpty() && !fields.isEmpty()
+        && fields.stream().noneMatch(field -> field.has(Field.Option.INDEXEMPTY))) {
+      throw new RefusalException(
+          "ERR Use `INDEXEMPTY` in field creation in order to index and query for empty strings");
+    }
   }
 
   private String tag() {
@@ -105,14 +121,19 @@ final class FieldParser {
       case VECTOR -> {
         in.expect("VECTOR_RANGE");
         double radius = Syntax.number(value());
+        // Only an inner product gives negative distances.
+        if (radius < 0 && field.vector().metric() != VectorSpec.Metric.IP) {
+          throw new RefusalException(
+              "ERR negative radius (" + Syntax.format(radius) + ") given in a range query");
+        }
         ranges.add(vector(field, radius, ""));
         Syntax.checkLimit(ranges.size(), MAX_RANGES, "vector ranges in a query");
         yield new Clause.WithinRange(ranges.size() - 1, field);
       }
       default -> {
         String min = value();
-        yield Bounds.range(options.field(field.name(), Field.Type.NUMERIC), min,
-            in.sees("]") ? min : value());
+        Field numeric = options.field(field.name(), Field.Type.NUMERIC);
+        yield in.sees("]") ? Bounds.compared(numeric, "==", min) : Bounds.range(numeric, min, value());
       }
     };
     in.expect("]");

@@ -337,7 +337,9 @@ public final class QueryParser {
     in.expect(":");
     List<Field> scope = names.stream().map(name -> options.field(name, Field.Type.TEXT))
         .filter((options.dialect() == 1 ? outer : options.textFields)::contains).toList();
+    int before = words.size();
     Clause condition = options.dialect() == 1 ? firstUnion(scope) : allOf(() -> unary(scope), covers);
+    words.subList(before, words.size()).forEach(word -> FieldParser.checkIndexed(word.term(), word.fields()));
     // Redis ignores a field that is given only stop words, so a filter for the owner Will would find everybody's documents.
     return condition.equals(Clause.NONE) ? UNSATISFIABLE : condition;
   }
