@@ -85,7 +85,7 @@ class SearchQueryTest {
             FT.SEARCH i '@g:{$p} | @f:{$p}' PARAMS 2 p "" NOCONTENT DIALECT 2 --> (1 a)
             FT.SEARCH i '@n:[(5]' DIALECT 2 --> ERR Syntax error...
             FT.SEARCH i '@n!=(5' DIALECT 2 --> ERR Syntax error...
-            FT.SEARCH i '@n:[5] @n:[(4 5]' NOCONTENT DIALECT 2 --> (1 a)
+            FT.SEARCH i '@n:[5] @n:[(4 5] @n>=(4' NOCONTENT DIALECT 2 --> (1 a)
             FT.SEARCH i '@v:[VECTOR_RANGE -1 $q]' PARAMS 2 q A DIALECT 2 --> ERR negative radius (-1) given in a range query
             FT.SEARCH i '@p:[VECTOR_RANGE -1 $q]' PARAMS 2 q A NOCONTENT DIALECT 2 --> (1 a)
             """);

@@ -24,8 +24,8 @@ final class Bounds {
   }
 
   static Clause compared(Field field, String operator, String value) {
-    if (value.startsWith("(")) {
-      throw new RefusalException("ERR Syntax error: only a range with two bounds can exclude one");
+    if (value.startsWith("(") && (operator.equals("==") || operator.equals("!="))) {
+      throw new RefusalException("ERR Syntax error: a single value cannot be exclusive");
     }
     return switch (operator) {
       case "==" -> range(field, value, value);
