@@ -65,7 +65,7 @@ class LargeDatabaseIT {
   private static final Duration MEASUREMENT = Duration.ofSeconds(TRIAL ? 1 : 10);
   /** For this long, the size of a database at rest has not fallen. */
   private static final Duration STEADY = Duration.ofSeconds(TRIAL ? 3 : 15);
-  /** Objects that stay above the bound are given up after this long without a change. */
+  /** Objects that stay above the aim are given up after this long without a change. */
   private static final Duration MAX_STEADY = Duration.ofSeconds(TRIAL ? 15 : 180);
   private static final Duration MAX_WAIT_FOR_REST = Duration.ofMinutes(30);
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -86,6 +86,7 @@ class LargeDatabaseIT {
   /** A suspended table leaves a tail of fewer keys unfolded. */
   private static final int MAX_TAIL_KEYS = 4096;
   private static final double MAX_BYTES_PER_LIVE_BYTE = 2;
+  private static final double AIMED_BYTES_PER_LIVE_BYTE = 1.3;
   /** Without clients that write, only a merge uploads more than this in a second. */
   private static final long MAX_IDLE_UPLOAD_BYTES = 1 << 20;
   private static final Path REPORT = Path.of("target/large-database.txt");
@@ -274,11 +275,11 @@ class LargeDatabaseIT {
         format("%s with %,d MB of live data", isOver(lastMerge, lastFall, bytes) ? "at rest" : "STILL BUSY",
             LIVE_BYTES >> 20));
     require(atMost("objects at rest, relative to the live data", ratio, "required", MAX_BYTES_PER_LIVE_BYTE));
-    conclude(atMost("objects at rest, relative to the live data", ratio, "aim", 1.3));
+    conclude(atMost("objects at rest, relative to the live data", ratio, "aim", AIMED_BYTES_PER_LIVE_BYTE));
   }
 
   private static boolean isOver(long lastMergeNanos, long lastFallNanos, long bytes) {
-    Duration steady = bytes <= MAX_BYTES_PER_LIVE_BYTE * LIVE_BYTES ? STEADY : MAX_STEADY;
+    Duration steady = bytes <= AIMED_BYTES_PER_LIVE_BYTE * LIVE_BYTES ? STEADY : MAX_STEADY;
     return hasPassed(RETENTION.plus(steady), lastMergeNanos) && hasPassed(steady, lastFallNanos);
   }
 
@@ -379,8 +380,10 @@ class LargeDatabaseIT {
       Image image = bytes < MAX_IDLE_UPLOAD_BYTES
           ? Image.getDefaultInstance()
           : large.objects().head().getImage();
-      print(format("%s | objects %,d MB, image %,d MB in %d layers | RSS %,d MB, peak %,d | disk %,d MB free",
+      print(format(
+          "%s | objects %,d MB, image %,d MB in %d layers, about %,d MB live | RSS %,d MB, peak %,d | disk %,d MB free",
           event, bytes >> 20, Images.storedBytes(image) >> 20, Images.layers(image).size(),
+          Images.liveBytes(image) >> 20,
           loader.rssBytes() >> 20, loader.peakRssBytes() >> 20,
           server.pika().dir().toFile().getUsableSpace() >> 20));
     });

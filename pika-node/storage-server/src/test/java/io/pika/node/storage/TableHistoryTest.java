@@ -9,7 +9,9 @@ import io.pika.core.rpc.HistoryProto.TableDescriptor;
 import io.pika.core.rpc.HistoryProto.TimelinePoint;
 import io.pika.core.rpc.HistoryProto.Window;
 import io.pika.core.rpc.StorageProto.Delta;
+import io.pika.core.rpc.StorageProto.Image;
 import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.core.rpc.StorageProto.SlotCheckpoint;
 import io.pika.node.log.LogRecord;
 import io.pika.node.storage.format.ObjectName;
 import io.pika.node.storage.history.Branches;
@@ -175,6 +177,25 @@ class TableHistoryTest {
     assertThat(FoldPolicy.ACTIVE.isDue(tail.setTimeMs(2000).build())).isFalse();
     assertThat(FoldPolicy.SUSPENDED.isDue(tail.build())).isTrue();
     assertThat(FoldPolicy.ACTIVE.isDue(tail.setWalEnd(32 << 20).build())).isTrue();
+  }
+
+  @Test
+  void aLargeTableFoldsItsDeletesWhenWritesPause() {
+    for (FoldPolicy policy : new FoldPolicy[]{FoldPolicy.RESTING, FoldPolicy.SUSPENDED}) {
+      assertThat(policy.isDue(afterDeletes(2L << 30, 900))).isTrue();
+      assertThat(policy.isDue(afterDeletes(2L << 30, 990))).isFalse();
+      assertThat(policy.isDue(afterDeletes(100 << 20, 900))).isFalse();
+    }
+    assertThat(FoldPolicy.ACTIVE.isDue(afterDeletes(2L << 30, 900))).isFalse();
+  }
+
+  /** An image of 1,000 keys, and a short tail. */
+  private static Manifest afterDeletes(long imageBytes, int keysLeft) {
+    return Manifest.newBuilder().setWalEnd(4096).addDeltas(Delta.getDefaultInstance())
+        .addSlots(SlotCheckpoint.newBuilder().setKeys(keysLeft))
+        .setImage(Image.newBuilder().setRawBytes(imageBytes).setLiveBytes(imageBytes)
+            .addSlots(SlotCheckpoint.newBuilder().setKeys(1000)))
+        .build();
   }
 
   @Test

@@ -38,6 +38,7 @@ public enum FoldPolicy {
   /** Each new key is looked up in every layer, so from here on merges gain the writer more than they take. */
   private static final int URGENT_LAYERS = 20;
   private static final long LARGE_IMAGE_BYTES = 1 << 30;
+  private static final double MIN_KEPT_KEYS_AT_REST = 0.95;
   private static final int MAX_RUNNING_MERGES = 2;
   /** Above this, folds wait for the merges, which in turn stalls uploads and slows the writer. */
   static final int MAX_LAYERS = 64;
@@ -87,7 +88,15 @@ public enum FoldPolicy {
         : Math.clamp(Images.liveBytes(image) / IMAGE_TO_TAIL_RATIO, minTailBytes, maxTailBytes);
     return tailBytes >= dueBytes
         || manifest.getDeltasCount() >= maxDeltas
-        || 2 * Images.keys(manifest.getSlotsList()) < Images.keys(image.getSlotsList());
+        || 2 * Images.keys(manifest.getSlotsList()) < Images.keys(image.getSlotsList())
+        || hasUnfoldedDeletes(manifest);
+  }
+
+  /** Deletes make a short log, and count as garbage only after their fold. Without further writes, nothing else would start it. */
+  boolean hasUnfoldedDeletes(Manifest manifest) {
+    Image image = manifest.getImage();
+    return (this == RESTING || this == SUSPENDED) && image.getRawBytes() >= LARGE_IMAGE_BYTES
+        && Images.keys(manifest.getSlotsList()) < MIN_KEPT_KEYS_AT_REST * Images.keys(image.getSlotsList());
   }
 
   /**

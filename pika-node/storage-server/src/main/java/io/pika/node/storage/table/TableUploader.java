@@ -36,7 +36,7 @@ public final class TableUploader {
   private final ImageJobs jobs;
   private final Retention retention;
   private boolean stalled;
-  /** Whether the table would merge if it were resting. */
+  /** Whether the table would fold or merge if it were resting. */
   private boolean mergesAtRest;
   /** Whether it has a layer to partition once the feature level allows that. */
   private boolean convertsLater;
@@ -194,7 +194,9 @@ public final class TableUploader {
       jobs.startDue(policy);
     }
     stalled = isTailFull(head);
-    mergesAtRest = policy != FoldPolicy.RESTING && FoldPolicy.RESTING.hasTooMuchGarbage(head.getImage());
+    mergesAtRest = policy != FoldPolicy.RESTING
+        && (FoldPolicy.RESTING.hasTooMuchGarbage(head.getImage())
+            || FoldPolicy.RESTING.hasUnfoldedDeletes(head));
     foldedBytes = Images.dataBytes(head.getImage());
     liveBytes = foldedBytes + head.getWalEnd() - head.getImage().getWalEnd();
     unfoldedEnd = head.getDeltasCount() == 0 ? 0 : head.getWalEnd();
