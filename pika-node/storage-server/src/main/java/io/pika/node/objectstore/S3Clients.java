@@ -67,7 +67,10 @@ final class S3Clients {
         .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
         .overrideConfiguration(calls -> calls.apiCallTimeout(CALL_TIMEOUT).retryStrategy(RetryMode.STANDARD));
     if (location.endpoint() != null) {
-      builder.endpointOverride(location.endpoint()).forcePathStyle(true);
+      builder.endpointOverride(location.endpoint()).forcePathStyle(location.pathStyle());
+    }
+    if (location.provider() == S3Provider.GOOGLE) {
+      builder.putAuthScheme(new GoogleSigner());
     }
     return builder.build();
   }

@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
  * The validated S3 settings. Errors do not repeat the input, which may contain a secret.
  *
  * @param prefix empty, or ending in a slash
- * @param endpoint null for AWS
+ * @param endpoint null for AWS; without the bucket
  * @param region empty for the default
+ * @param pathStyle whether the bucket is named in the path instead of the host
  */
-record S3Location(String bucket, String prefix, @Nullable URI endpoint, String region) {
+record S3Location(String bucket, String prefix, @Nullable URI endpoint, String region, S3Provider provider,
+    boolean pathStyle) {
   private static final Pattern LOCATION = Pattern
       .compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:/([^?#]*?)/?)?");
   private static final int MAX_PORT = 65535;
@@ -33,8 +35,19 @@ record S3Location(String bucket, String prefix, @Nullable URI endpoint, String r
     if (!region.matches("[A-Za-z0-9-]*")) {
       throw new IllegalArgumentException("s3-region must be a region name such as us-east-1");
     }
-    return new S3Location(parts.group(1), prefix.isEmpty() ? "" : prefix + "/",
-        endpoint.isEmpty() ? null : parseEndpoint(endpoint), region);
+    String bucket = parts.group(1);
+    String directory = prefix.isEmpty() ? "" : prefix + "/";
+    if (endpoint.isEmpty()) {
+      return new S3Location(bucket, directory, null, region, S3Provider.STANDARD, false);
+    }
+    String plain = endpoint.replace("://{bucket}.", "://");
+    S3Provider provider = S3Provider.ofHost(parseEndpoint(plain).getHost());
+    if (provider.refusesPathStyle()) {
+      // Their consoles show the endpoint with the bucket.
+      return new S3Location(bucket, directory, parseEndpoint(plain.replace("://" + bucket + ".", "://")),
+          region, provider, false);
+    }
+    return new S3Location(bucket, directory, parseEndpoint(plain), region, provider, plain.equals(endpoint));
   }
 
   private static URI parseEndpoint(String endpoint) {

@@ -39,7 +39,6 @@ final class S3ObjectStore implements ObjectStore {
   private static final long MIN_STALL_MS = 750;
   private static final int STALL_BYTES_PER_MS = 4 << 10;
   private static final int MAX_DELETE_KEYS = 1000;
-  private static final int PRECONDITION_FAILED = 412;
   private static final int RANGE_NOT_SATISFIABLE = 416;
 
   private final S3Location location;
@@ -50,6 +49,8 @@ final class S3ObjectStore implements ObjectStore {
   private volatile long usualReadMs;
   private volatile boolean versioned;
   private volatile boolean expiresVersions;
+  /** Cloudflare R2 gives every object a version id, and has no versioning. */
+  private volatile boolean keepsNoVersions;
   private volatile boolean deletesInBatches = true;
   private @Nullable S3Client client;
   private boolean closed;
@@ -75,9 +76,9 @@ final class S3ObjectStore implements ObjectStore {
   public boolean putIfAbsent(String key, ByteBuffer content) throws ObjectStoreException {
     Duration timeout = S3Clients.CALL_TIMEOUT.plusSeconds(content.remaining() / MIN_UPLOAD_BYTES_PER_SECOND);
     PutObjectRequest request = PutObjectRequest.builder().bucket(location.bucket()).key(absolute(key))
-        .ifNoneMatch("*")
         .contentMD5(md5(content))
-        .overrideConfiguration(call -> call.apiCallTimeout(timeout)).build();
+        .overrideConfiguration(call -> call.apiCallTimeout(timeout).headers(location.provider().createOnly()))
+        .build();
     try {
       PutObjectResponse reply = client().putObject(request, RequestBody.fromContentProvider(
           () -> UnsafeByteOperations.unsafeWrap(content.duplicate()).newInput(), content.remaining(),
@@ -85,7 +86,7 @@ final class S3ObjectStore implements ObjectStore {
       versioned = reply.versionId() != null && !reply.versionId().equals("null");
       return true;
     } catch (SdkException | UncheckedIOException e) {
-      if (e instanceof S3Exception reply && reply.statusCode() == PRECONDITION_FAILED) {
+      if (e instanceof S3Exception reply && S3Provider.isKeyTaken(reply)) {
         return false;
       }
       throw errors.of("PUT", key, e);
@@ -194,7 +195,11 @@ final class S3ObjectStore implements ObjectStore {
 
   @Override
   public String warning() throws ObjectStoreException {
-    if (!versioned || expiresVersions) {
+    if (!versioned || expiresVersions || keepsNoVersions) {
+      return "";
+    }
+    keepsNoVersions = wasNeverVersioned();
+    if (keepsNoVersions) {
       return "";
     }
     String start = "bucket '" + location.bucket() + "' is versioned";
@@ -214,6 +219,16 @@ final class S3ObjectStore implements ObjectStore {
         ? ""
         : start
             + ", and no lifecycle rule removes its old versions and delete markers, which cost money and slow listings";
+  }
+
+  /** False if that cannot be read, because the permission is optional. */
+  private boolean wasNeverVersioned() throws ObjectStoreException {
+    try {
+      return client().getBucketVersioning(request -> request.bucket(location.bucket()))
+          .statusAsString() == null;
+    } catch (SdkException | UncheckedIOException unknown) {
+      return false;
+    }
   }
 
   @SuppressWarnings("deprecation") // Older rules have their prefix outside the filter.

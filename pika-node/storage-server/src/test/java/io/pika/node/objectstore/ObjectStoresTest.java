@@ -5,14 +5,40 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.services.s3.S3Client;
 
 class ObjectStoresTest {
   @Test
   void trailingSlashDoesNotChangeThePrefix() {
     assertThat(S3Location.parse("s3://bucket/a/b/", "", ""))
         .isEqualTo(S3Location.parse("s3://bucket/a/b", "", ""))
-        .isEqualTo(new S3Location("bucket", "a/b/", null, ""));
+        .isEqualTo(new S3Location("bucket", "a/b/", null, "", S3Provider.STANDARD, false));
     assertThat(S3Location.parse("s3://bucket/", "", "").url()).isEqualTo("s3://bucket");
+  }
+
+  @Test
+  void theEndpointChoosesTheProviderAndWhereTheBucketIsNamed() {
+    assertAddress("https://bucket.example.invalid:9000", S3Provider.STANDARD,
+        "https://bucket.example.invalid:9000/bucket/k");
+    assertAddress("https://{bucket}.example.invalid", S3Provider.STANDARD,
+        "https://bucket.example.invalid/k");
+    assertAddress("https://storage.googleapis.com", S3Provider.GOOGLE,
+        "https://storage.googleapis.com/bucket/k");
+    assertAddress("https://oss-eu-central-1.aliyuncs.com", S3Provider.ALIBABA,
+        "https://bucket.oss-eu-central-1.aliyuncs.com/k");
+    assertAddress("https://bucket.cos.eu-frankfurt.myqcloud.com", S3Provider.TENCENT,
+        "https://bucket.cos.eu-frankfurt.myqcloud.com/k");
+  }
+
+  /** Sends no request. */
+  private static void assertAddress(String endpoint, S3Provider provider, String url) {
+    S3Location location = S3Location.parse("s3://bucket", endpoint, "auto");
+    assertThat(location.provider()).isEqualTo(provider);
+    try (
+        S3Client client = S3Clients.open(location, () -> AwsBasicCredentials.create("key", "secret"), null)) {
+      assertThat(client.utilities().getUrl(request -> request.bucket("bucket").key("k"))).hasToString(url);
+    }
   }
 
   @Test

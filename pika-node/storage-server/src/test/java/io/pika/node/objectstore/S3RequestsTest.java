@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
 
 /** What the S3 client sends, and makes of the replies that Amazon documents, against a scripted server on loopback. */
 class S3RequestsTest {
@@ -62,6 +64,12 @@ class S3RequestsTest {
     return new S3ObjectStore(serve(HttpServer.create(ANY_PORT, 0), handler), KEYS, null);
   }
 
+  private ObjectStore open(S3Provider provider, HttpHandler handler) throws IOException {
+    S3Location local = serve(HttpServer.create(ANY_PORT, 0), handler);
+    return new S3ObjectStore(
+        new S3Location(local.bucket(), "", local.endpoint(), local.region(), provider, true), KEYS, null);
+  }
+
   private static void reply(HttpExchange exchange, int status, String body) throws IOException {
     try (exchange) {
       exchange.getResponseHeaders().add("x-amz-request-id", "4442587FB7D0A2F9");
@@ -79,6 +87,79 @@ class S3RequestsTest {
     }
     assertThat(requests).hasSize(5).extracting(HttpExchange::getRemoteAddress)
         .containsOnly(requests.getFirst().getRemoteAddress());
+  }
+
+  @Test
+  void eachProviderGetsItsOwnCreateOnlyHeader() throws Exception {
+    assertCreatesOnce(S3Provider.STANDARD, "If-None-Match", "*", 412, "PreconditionFailed");
+    assertCreatesOnce(S3Provider.ALIBABA, "x-oss-forbid-overwrite", "true", 409, "FileAlreadyExists");
+    assertCreatesOnce(S3Provider.TENCENT, "x-cos-forbid-overwrite", "true", 409, "FileAlreadyExists");
+    assertCreatesOnce(S3Provider.GOOGLE, "x-goog-if-generation-match", "0", 412, "PreconditionFailed");
+    assertThat(requests.getLast().getRequestHeaders().keySet()).noneMatch(name -> name.startsWith("X-amz-"));
+    assertThat(requests.getLast().getRequestHeaders().getFirst("Authorization"))
+        .startsWith("GOOG4-HMAC-SHA256 ");
+  }
+
+  private void assertCreatesOnce(S3Provider provider, String header, String value, int status, String code)
+      throws Exception {
+    requests.clear();
+    try (ObjectStore store = open(provider, exchange -> {
+      boolean exists = requests.size() > 1;
+      reply(exchange, exists ? status : 200, exists ? "<Error><Code>" + code + "</Code></Error>" : "");
+    })) {
+      assertThat(store.putIfAbsent("a", ByteBuffer.allocate(3))).isTrue();
+      assertThat(store.putIfAbsent("a", ByteBuffer.allocate(3))).isFalse();
+    }
+    assertThat(requests).hasSize(2).extracting(HttpExchange::getRequestHeaders).allSatisfy(headers -> {
+      assertThat(headers.getFirst(header)).isEqualTo(value);
+      assertThat(headers.getFirst("Content-Length")).isEqualTo("3");
+      assertThat(headers.containsKey("If-None-Match")).isEqualTo(provider == S3Provider.STANDARD);
+    });
+  }
+
+  @Test
+  void anotherConflictDoesNotMeanThatTheKeyExists() throws Exception {
+    try (ObjectStore store = open(
+        exchange -> reply(exchange, 409, "<Error><Code>ConditionalRequestConflict</Code></Error>"))) {
+      assertThatThrownBy(() -> store.putIfAbsent("a", ByteBuffer.allocate(1)))
+          .hasFieldOrPropertyWithValue("kind", Kind.UNAVAILABLE);
+    }
+  }
+
+  @Test
+  void googleGetsAmazonsSignatureOnOtherRequests() throws Exception {
+    try (ObjectStore store = open(S3Provider.GOOGLE, exchange -> reply(exchange, 206, "x"))) {
+      assertThat(store.get("a", 0, 1)).asString().isEqualTo("x");
+    }
+    assertThat(requests.getFirst().getRequestHeaders().getFirst("Authorization"))
+        .startsWith("AWS4-HMAC-SHA256 ");
+  }
+
+  /** The expected value is from {@code curl --aws-sigv4 goog:goog:auto:storage}. */
+  @Test
+  void googlesSignatureIsTheOneThatCurlComputes() {
+    SdkHttpRequest request = SdkHttpRequest.builder().method(SdkHttpMethod.PUT).protocol("http")
+        .host("127.0.0.1").port(18765)
+        .encodedPath("/pika/a/b").putHeader("Content-MD5", "1B2M2Y8AsgTpgAmY7PhCfg==")
+        .putHeader("x-goog-if-generation-match", "0").build();
+    assertThat(GoogleSigner.sign(request, KEYS.resolveCredentials(), "20270105T205603Z")
+        .firstMatchingHeader("Authorization")).hasValue(
+            "GOOG4-HMAC-SHA256 Credential=key/20270105/auto/storage/goog4_request, "
+                + "SignedHeaders=content-md5;host;x-goog-content-sha256;x-goog-date;x-goog-if-generation-match, "
+                + "Signature=bd8711439f7546ab3d9df28235076af868c497a9c1cafc568ab7ef928a675633");
+  }
+
+  @Test
+  void aVersionIdFromABucketWithoutVersioningIsNoReasonToWarn() throws Exception {
+    try (ObjectStore store = open(exchange -> {
+      exchange.getResponseHeaders().add("x-amz-version-id", "7e6b1f0c2a9d4e38");
+      reply(exchange, 200, exchange.getRequestMethod().equals("PUT") ? "" : "<VersioningConfiguration/>");
+    })) {
+      store.putIfAbsent("a", ByteBuffer.allocate(1));
+      assertThat(store.warning()).isEmpty();
+      assertThat(store.warning()).isEmpty();
+    }
+    assertThat(requests).hasSize(2);
   }
 
   @Test

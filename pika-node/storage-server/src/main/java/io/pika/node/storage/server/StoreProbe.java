@@ -154,7 +154,7 @@ public final class StoreProbe implements Runnable {
     refusesWrites = false;
     try {
       if (overwritten) {
-        throw unusable("it ignores If-None-Match and overwrites objects");
+        throw unusable("it ignores If-None-Match, or its own header for that, and overwrites objects");
       }
       check(keys);
     } catch (ObjectStoreException e) {
