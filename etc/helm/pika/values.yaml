@@ -14,6 +14,9 @@ image:
 clusterSecret: pika-cluster
 clusterDomain: cluster.local
 
+# Pods run as user and group 10001. Set false on OpenShift, which assigns its own.
+fixedUser: true
+
 # Seconds that a restarted pod must stay ready before the next of its role restarts. Use 35 if the cluster's DNS caches its own names.
 minReadySeconds: 5
 
@@ -63,7 +66,8 @@ gateway:
   maxReplicas: 8
   # A kubernetes.io/tls Secret with a PKCS #8 key. The Service then accepts TLS only.
   tlsSecret: ""
-  service: {type: ClusterIP, port: 6379, annotations: {}}
+  # externalTrafficPolicy Cluster hides the clients' addresses from allow lists and login limits, unless the balancer sends the PROXY protocol.
+  service: {type: ClusterIP, port: 6379, annotations: {}, externalTrafficPolicy: Local}
   # The address that cluster-mode clients are told to use. Default: the Service's.
   announce: {host: "", port: 0}
   # The Service's port for the HTTP API; 0 turns it off. Set url if clients come through an Ingress.
@@ -124,3 +128,4 @@ networkPolicy:
   dns:
     - namespaceSelector:
         matchLabels: {kubernetes.io/metadata.name: kube-system}
+  dnsPorts: [53]

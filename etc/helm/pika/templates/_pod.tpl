@@ -52,9 +52,11 @@ imagePullSecrets: {{ toJson $values.image.pullSecrets }}
 terminationGracePeriodSeconds: {{ eq .role "compute" | ternary 100 60 }}
 securityContext:
   runAsNonRoot: true
+  {{- if ne (toString $values.fixedUser) "false" }}
   runAsUser: 10001
   runAsGroup: 10001
   fsGroup: 10001
+  {{- end }}
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
 {{- if and (eq .role "wal") (not $own.allowSameMachine) }}

@@ -8,8 +8,7 @@ metadata:
 spec:
   type: {{ .Values.gateway.service.type }}
   {{- if ne .Values.gateway.service.type "ClusterIP" }}
-  # Allow lists and login limits need the client's own address.
-  externalTrafficPolicy: Local
+  externalTrafficPolicy: {{ .Values.gateway.service.externalTrafficPolicy | default "Local" }}
   {{- end }}
   selector: {{ include "pika.labels" $context }}
   ports:

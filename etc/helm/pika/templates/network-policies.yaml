@@ -56,5 +56,9 @@ spec:
         - podSelector: {{ $trusted }}
       ports: {{ $computePorts }}
     - to: {{ toJson .Values.networkPolicy.dns }}
-      ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
+      ports:
+        {{- range .Values.networkPolicy.dnsPorts | default (list 53) }}
+        - {port: {{ . }}, protocol: UDP}
+        - {port: {{ . }}, protocol: TCP}
+        {{- end }}
 {{- end }}

@@ -106,6 +106,23 @@ class ChartIT {
   }
 
   @Test
+  void thePlatformMayChooseTheUserTheDnsPortAndTheTrafficPolicy() throws Exception {
+    assertThat(render("{objectStore: {claim: objects}, gateway: {service: {type: LoadBalancer}}}").toString())
+        .contains("\"runAsUser\":10001", "\"fsGroup\":10001", "\"externalTrafficPolicy\":\"Local\"");
+    Map<String, JsonNode> objects = render("""
+        objectStore: {claim: objects}
+        fixedUser: false
+        networkPolicy: {dnsPorts: [5353]}
+        gateway: {service: {type: LoadBalancer, externalTrafficPolicy: Cluster}}
+        """);
+    assertThat(objects.toString()).doesNotContain("10001").contains("\"runAsNonRoot\":true",
+        "\"externalTrafficPolicy\":\"Cluster\"");
+    assertThat(Objects.requireNonNull(objects.get("NetworkPolicy/pika-compute")).at("/spec/egress/1")
+        .findValuesAsString("port"))
+        .containsExactly("5353", "5353");
+  }
+
+  @Test
   void theStandaloneFormIsOnePod() throws Exception {
     List<JsonNode> containers = render("standalone: {enabled: true}").values().stream()
         .flatMap(object -> object.findValues("containers").stream()).toList();
