@@ -77,6 +77,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -255,7 +256,7 @@ public final class NodeMain implements AutoCloseable {
 
     listen(NodeSettings.PEER_PORT.name(), node.listeners.peers(), peerServer::start);
     if (!(node.roles.isCompute() && colocation.rpc().isInProcess())) {
-      listenForClients(node.listeners, server, node.certificates.clients());
+      listenForClients(node.listeners, server, node.certificates.clients(), node.admin::isReady);
     }
     closing(new BackgroundThreads(() -> topology.isShared(self))).start();
     server.start();
@@ -395,7 +396,8 @@ public final class NodeMain implements AutoCloseable {
     };
   }
 
-  private static void listenForClients(Listeners listeners, NodeServer server, @Nullable ClientTls tls)
+  private static void listenForClients(Listeners listeners, NodeServer server, @Nullable ClientTls tls,
+      BooleanSupplier isReady)
       throws StartException, InterruptedException {
     for (InetSocketAddress address : listeners.clients()) {
       listen(NodeSettings.PORT.name(), address, server::listen);
@@ -404,10 +406,10 @@ public final class NodeMain implements AutoCloseable {
       listen(NodeSettings.TLS_PORT.name(), address, each -> server.listen(each, tls));
     }
     for (InetSocketAddress address : listeners.http()) {
-      listen(NodeSettings.HTTP_PORT.name(), address, each -> server.listenForHttp(each, null));
+      listen(NodeSettings.HTTP_PORT.name(), address, each -> server.listenForHttp(each, null, isReady));
     }
     for (InetSocketAddress address : listeners.https()) {
-      listen(NodeSettings.HTTPS_PORT.name(), address, each -> server.listenForHttp(each, tls));
+      listen(NodeSettings.HTTPS_PORT.name(), address, each -> server.listenForHttp(each, tls, isReady));
     }
   }
 

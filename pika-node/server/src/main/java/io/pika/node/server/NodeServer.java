@@ -119,6 +119,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -418,9 +419,9 @@ public final class NodeServer implements AutoCloseable {
   }
 
   /** Starts listening for clients of the HTTP API. */
-  public InetSocketAddress listenForHttp(InetSocketAddress address, @Nullable ClientTls tls)
-      throws IOException {
-    return ports.listen(address, tls, ports.http);
+  public InetSocketAddress listenForHttp(InetSocketAddress address, @Nullable ClientTls tls,
+      BooleanSupplier isReady) throws IOException {
+    return ports.listen(address, tls, ports.http.protocol(isReady));
   }
 
   ClientConnection accept(Channel channel) {

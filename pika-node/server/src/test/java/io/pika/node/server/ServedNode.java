@@ -58,6 +58,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -196,7 +197,12 @@ public final class ServedNode implements AutoCloseable {
 
   /** Opens a port of the HTTP API. */
   public int listenForHttp() throws IOException {
-    return server.listenForHttp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null).getPort();
+    return listenForHttp(() -> true);
+  }
+
+  public int listenForHttp(BooleanSupplier isReady) throws IOException {
+    return server.listenForHttp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, isReady)
+        .getPort();
   }
 
   public RespConnection connect() throws IOException {

@@ -63,12 +63,18 @@ public final class NodeAdmin implements AutoCloseable {
     return now == null ? "" : now.scrape();
   }
 
-  private AdminHttp.Page ready() {
-    Sources from = sources;
-    String reason = from == null
+  public boolean isReady() { return notReadyReason(sources).isEmpty(); }
+
+  private static String notReadyReason(@Nullable Sources from) {
+    return from == null
         ? "waiting for the manager's topology"
         : from.control.lifecycle().notReadyReason()
             .or(() -> from.readinessBlocker.get().map(what -> "waiting for " + what)).orElse("");
+  }
+
+  private AdminHttp.Page ready() {
+    Sources from = sources;
+    String reason = notReadyReason(from);
     return new AdminHttp.Page(reason.isEmpty(),
         Map.of("ready", reason.isEmpty(), "serving", from != null, "reason", reason));
   }

@@ -81,6 +81,11 @@ final class Exchange {
     return target;
   }
 
+  boolean isHealthCheck() {
+    return target.isHealth()
+        && (head.method().equals(HttpMethod.GET) || head.method().equals(HttpMethod.HEAD));
+  }
+
   Bytes token() throws HttpError {
     String header = head.headers().get(HttpHeaderNames.AUTHORIZATION, "");
     Bytes token = header.regionMatches(true, 0, BEARER, 0, BEARER.length())

@@ -17,11 +17,12 @@ import io.pika.node.server.connection.ClientServer;
 import io.pika.node.server.session.Session;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /** What the connections of a node's HTTP API share. Thread-safe. */
-public final class HttpApi implements ClientServer.Protocol, MeterBinder {
+public final class HttpApi implements MeterBinder {
   private static final int MAX_HEAD_PART_BYTES = 16 << 10;
   private static final int HEAP_SHARE_OF_RESULTS = 16;
 
@@ -48,10 +49,24 @@ public final class HttpApi implements ClientServer.Protocol, MeterBinder {
     this.results = new IdempotentResults(Runtime.getRuntime().maxMemory() / HEAP_SHARE_OF_RESULTS, nanoTime);
   }
 
-  @Override
-  public void addHandlers(ClientConnection client) {
+  /** The protocol of one port. Its health checks call {@code isReady} on an event loop, so that must not block. */
+  public ClientServer.Protocol protocol(BooleanSupplier isReady) {
+    return new ClientServer.Protocol() {
+      @Override
+      public void addHandlers(ClientConnection client) {
+        serve(client, isReady);
+      }
+
+      @Override
+      public String refusal(String error) {
+        return tooManyRequests(error);
+      }
+    };
+  }
+
+  private void serve(ClientConnection client, BooleanSupplier isReady) {
     client.memory().leaveReadingToTranslator();
-    HttpConnection http = new HttpConnection(this, client);
+    HttpConnection http = new HttpConnection(this, client, isReady);
     HttpRequestDecoder decoder = new HttpRequestDecoder(new HttpDecoderConfig()
         .setMaxInitialLineLength(MAX_HEAD_PART_BYTES).setMaxHeaderSize(MAX_HEAD_PART_BYTES)
         .setMaxChunkSize(64 << 10)) {
@@ -70,11 +85,10 @@ public final class HttpApi implements ClientServer.Protocol, MeterBinder {
     client.channel().closeFuture().addListener(_ -> connections.decrement());
   }
 
-  @Override
-  public String refusal(String error) {
+  private static String tooManyRequests(String error) {
     String body = JsonReplies.error(error).utf8();
     return "HTTP/1.1 429 Too Many Requests\r\ncontent-type: " + Response.JSON + "\r\ncontent-length: "
-        + body.length() + "\r\nconnection: close\r\n\r\n" + body;
+        + body.length() + "\r\nretry-after: 1\r\nconnection: close\r\n\r\n" + body;
   }
 
   Predicate<Session> admits() {

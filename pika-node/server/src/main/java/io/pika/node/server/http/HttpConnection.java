@@ -34,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,7 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
 
   private final HttpApi api;
   private final ClientConnection connection;
+  private final BooleanSupplier isReady;
   /** Parts of requests that were sent before the current one was answered. */
   private final ArrayDeque<HttpObject> pipelined = new ArrayDeque<>();
   private int pipelinedBytes;
@@ -86,8 +88,9 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
   private final EventEncoder events = new EventEncoder();
   private boolean isBodyReserved;
 
-  HttpConnection(HttpApi api, ClientConnection connection) {
+  HttpConnection(HttpApi api, ClientConnection connection, BooleanSupplier isReady) {
     this.api = api;
+    this.isReady = isReady;
     this.connection = connection;
     this.memory = api.memoryOf(connection, () -> abort(outOfMemory()));
     this.conversions = new Conversions(api.workers(), connection, memory, this::conversionFailed);
@@ -178,7 +181,7 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
     exchange = begun;
     isBodyReserved = false;
     enter(State.BODY);
-    isLoggedIn = begun.head().method().equals(HttpMethod.OPTIONS);
+    isLoggedIn = begun.head().method().equals(HttpMethod.OPTIONS) || begun.isHealthCheck();
     if (!isLoggedIn) {
       login.ensure(begun.token(), error -> loggedIn(begun, error));
     }
@@ -255,6 +258,8 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
     try {
       if (current.head().method().equals(HttpMethod.OPTIONS)) {
         respond(Response.PREFLIGHT);
+      } else if (current.isHealthCheck()) {
+        respond(isReady.getAsBoolean() ? Response.HEALTHY : Response.NOT_READY);
       } else if (subscription != null) {
         client.call(List.of(subscription),
             replies -> subscribed(current, replies.getFirst(), this::streamMessages));

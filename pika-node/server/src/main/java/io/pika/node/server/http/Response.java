@@ -24,6 +24,9 @@ import java.util.concurrent.ThreadLocalRandom;
 record Response(HttpResponseStatus status, AsciiString type, Bytes body) {
   static final AsciiString JSON = AsciiString.cached("application/json; charset=utf-8");
   static final Response PREFLIGHT = new Response(HttpResponseStatus.NO_CONTENT, JSON, Bytes.of(""));
+  static final Response HEALTHY = new Response(HttpResponseStatus.OK, JSON, Bytes.of("{\"result\":\"OK\"}"));
+  static final Response NOT_READY = error(HttpResponseStatus.SERVICE_UNAVAILABLE,
+      "ERR this gateway is starting or stopping");
 
   private static final String METHODS = "GET, HEAD, POST, PUT, OPTIONS";
   private static final AsciiString ANY = AsciiString.cached("*");
@@ -58,6 +61,8 @@ record Response(HttpResponseStatus status, AsciiString type, Bytes body) {
       headers.add(HttpHeaderNames.ALLOW, METHODS);
     } else if (status.equals(HttpResponseStatus.UNAUTHORIZED)) {
       headers.add(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
+    } else if (status.equals(HttpResponseStatus.TOO_MANY_REQUESTS)) {
+      headers.addInt(HttpHeaderNames.RETRY_AFTER, 1);
     }
     return response;
   }

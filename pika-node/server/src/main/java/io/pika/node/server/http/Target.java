@@ -72,6 +72,8 @@ record Target(List<byte[]> path, List<byte[]> query, @Nullable Bytes token) {
     return path.isEmpty() ? "" : new String(path.getFirst(), StandardCharsets.UTF_8).toLowerCase(Locale.ROOT);
   }
 
+  boolean isHealth() { return path.size() == 1 && first().equals("health"); }
+
   boolean isChangeStream() { return first().equals("changes"); }
 
   /** The command that starts an event stream; null for other paths. */

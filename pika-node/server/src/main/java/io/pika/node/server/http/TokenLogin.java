@@ -61,13 +61,7 @@ final class TokenLogin {
   private @Nullable HttpError conclude(Bytes token, List<byte[]> replies) {
     String error = replies.stream().filter(Resp::isError).map(Resp::text).findFirst().orElse(null);
     if (error != null) {
-      return error.startsWith("WRONGPASS invalid")
-          ? wrongToken()
-          : new HttpError(
-              error.startsWith("WRONGPASS")
-                  ? HttpResponseStatus.UNAUTHORIZED
-                  : HttpResponseStatus.SERVICE_UNAVAILABLE,
-              error);
+      return error.startsWith("WRONGPASS invalid") ? wrongToken() : new HttpError(statusOf(error), error);
     }
     // AUTH accepts a wrong password that could be meant for the next SELECT.
     if (connection.session().isUnproven()) {
@@ -77,6 +71,16 @@ final class TokenLogin {
     acceptedBy = admits.test(connection.session()) ? aclUser() : null;
     chooseConsistency();
     return null;
+  }
+
+  private static HttpResponseStatus statusOf(String error) {
+    // The token of a throttled address was not checked, and may be valid.
+    if (error.startsWith("WRONGPASS too many")) {
+      return HttpResponseStatus.TOO_MANY_REQUESTS;
+    }
+    return error.startsWith("WRONGPASS")
+        ? HttpResponseStatus.UNAUTHORIZED
+        : HttpResponseStatus.SERVICE_UNAVAILABLE;
   }
 
   private static HttpError wrongToken() {

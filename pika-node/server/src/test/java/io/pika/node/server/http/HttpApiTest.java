@@ -124,6 +124,34 @@ class HttpApiTest {
   }
 
   @Test
+  void theHealthCheckNeedsNoTokenAndOpensNothingElse() throws IOException {
+    String check = "GET /health HTTP/1.1\r\n\r\n";
+    assertThat(http.send(check).read().toString()).isEqualTo("200 {\"result\":\"OK\"}");
+    assertThat(http.send("GET /ping HTTP/1.1\r\n\r\n").read().status()).isEqualTo(401);
+    assertThat(once("HEAD /health HTTP/1.0\r\n\r\n")).isEqualTo("200 ");
+    assertThat(once("GET /health/x HTTP/1.1\r\n\r\n")).startsWith("401 ");
+    try (HttpSocket stopping = new HttpSocket(node.listenForHttp(() -> false))) {
+      assertThat(stopping.send(check).read().status()).isEqualTo(503);
+    }
+  }
+
+  @Test
+  void aThrottledAddressIsToldToWaitAndNotThatItsTokenIsWrong() throws IOException {
+    int attempts = 0;
+    HttpSocket.Response response;
+    do {
+      try (HttpSocket other = new HttpSocket(port)) {
+        response = other
+            .send(HttpSocket.post(new LoginToken("shop", Bytes.of("wrong" + attempts)).encode(), "/ping", ""))
+            .read();
+      }
+    } while (response.status() == 401 && ++attempts < 200);
+    assertThat(response.status()).isEqualTo(429);
+    assertThat(response.headers()).containsEntry("retry-after", "1");
+    assertThat(once(HttpSocket.post(TOKEN, "/ping", ""))).matches("(200|429) .*");
+  }
+
+  @Test
   void aTokenEndsWithItsPassword() throws IOException {
     RespConnection admin = node.shopper();
     admin.call("ACL", "SETUSER", "app", "on", ">pw", "~*", "+@read");
