@@ -17,11 +17,12 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 
-/** An OpenID Connect provider on loopback, which hands out the ID token that a test has set. */
+/** An OpenID Connect provider on loopback, which hands out the ID token and UserInfo that a test has set. */
 public final class MockProvider implements AutoCloseable {
   public final ECKey key = newKey();
   public volatile String idToken = "";
   public volatile String tokenRequest = "";
+  public volatile String userInfo = "{\"sub\": \"1\"}";
   private final HttpServer server = HttpServer
       .create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
@@ -29,9 +30,10 @@ public final class MockProvider implements AutoCloseable {
     serve("/.well-known/openid-configuration",
         () -> """
             {"issuer": "@", "authorization_endpoint": "@/authorize", "token_endpoint": "@/token", "jwks_uri": "@/keys",
-             "subject_types_supported": ["public"]}"""
+             "userinfo_endpoint": "@/userinfo", "subject_types_supported": ["public"]}"""
             .replace("@", issuer()));
     serve("/authorize", () -> "{}");
+    serve("/userinfo", () -> userInfo);
     serve("/keys", () -> new JWKSet(key).toString());
     serve("/token",
         () -> "{\"access_token\": \"a\", \"token_type\": \"Bearer\", \"id_token\": \"" + idToken + "\"}");

@@ -10,6 +10,7 @@ import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.oauth2.sdk.AuthorizationCode;
 import com.nimbusds.oauth2.sdk.AuthorizationCodeGrant;
+import com.nimbusds.oauth2.sdk.ErrorObject;
 import com.nimbusds.oauth2.sdk.GeneralException;
 import com.nimbusds.oauth2.sdk.ResponseType;
 import com.nimbusds.oauth2.sdk.Scope;
@@ -21,15 +22,20 @@ import com.nimbusds.oauth2.sdk.auth.ClientSecretBasic;
 import com.nimbusds.oauth2.sdk.auth.ClientSecretPost;
 import com.nimbusds.oauth2.sdk.auth.Secret;
 import com.nimbusds.oauth2.sdk.http.HTTPRequest;
+import com.nimbusds.oauth2.sdk.http.HTTPResponse;
 import com.nimbusds.oauth2.sdk.id.ClientID;
 import com.nimbusds.oauth2.sdk.id.Issuer;
 import com.nimbusds.oauth2.sdk.id.State;
 import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
 import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
+import com.nimbusds.oauth2.sdk.token.AccessToken;
 import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
 import com.nimbusds.openid.connect.sdk.Nonce;
 import com.nimbusds.openid.connect.sdk.OIDCTokenResponse;
 import com.nimbusds.openid.connect.sdk.OIDCTokenResponseParser;
+import com.nimbusds.openid.connect.sdk.UserInfoRequest;
+import com.nimbusds.openid.connect.sdk.UserInfoResponse;
+import com.nimbusds.openid.connect.sdk.claims.UserInfo;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
 import io.pika.manager.rest.http.Tokens;
@@ -38,6 +44,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,8 +70,12 @@ public final class IdentityProvider {
     }
   }
 
-  /** The id never changes and is never reused, unlike the name. */
-  record Person(String id, String name, List<RoleMap.Grant> grants) {}
+  /**
+   * The id never changes and is never reused, unlike the name.
+   *
+   * @param claimed for the operator's log: what the provider has sent as the roles claim, or why it has not
+   */
+  record Person(String id, String name, List<RoleMap.Grant> grants, String claimed) {}
 
   private record Discovered(OIDCProviderMetadata metadata, IDTokenValidator validator) {}
 
@@ -102,22 +113,56 @@ public final class IdentityProvider {
         ? new TokenRequest.Builder(endpoint, client, grant)
         : new TokenRequest.Builder(endpoint, authentication(provider.metadata), grant)).build()
         .toHTTPRequest();
-    request.setConnectTimeout(TIMEOUT_MS);
-    request.setReadTimeout(TIMEOUT_MS);
-    request.setFollowRedirects(false);
     try {
-      TokenResponse response = OIDCTokenResponseParser.parse(request.send());
+      TokenResponse response = OIDCTokenResponseParser.parse(send(request));
       if (!(response instanceof OIDCTokenResponse tokens) || tokens.getOIDCTokens().getIDToken() == null) {
         throw new IOException("the provider gave no ID token"
             + (response.indicatesSuccess()
                 ? ""
-                : ": " + response.toErrorResponse().getErrorObject().getCode()));
+                : ": " + describe(response.toErrorResponse().getErrorObject())));
       }
-      return person(
-          provider.validator.validate(tokens.getOIDCTokens().getIDToken(), nonceOf(secret)).toJSONObject());
+      Map<String, Object> claims = provider.validator
+          .validate(tokens.getOIDCTokens().getIDToken(), nonceOf(secret)).toJSONObject();
+      URI userInfo = provider.metadata.getUserInfoEndpointURI();
+      return person(claims, userInfo == null || !values(claims, options.rolesClaim).isEmpty()
+          ? claims
+          : userInfo(userInfo, tokens.getOIDCTokens().getAccessToken(), String.valueOf(claims.get("sub"))));
     } catch (GeneralException | BadJOSEException | JOSEException invalid) {
       throw new IOException(invalid.getMessage(), invalid);
     }
+  }
+
+  private static Map<String, Object> userInfo(URI endpoint, AccessToken token, String subject)
+      throws IOException, GeneralException {
+    UserInfoResponse response = UserInfoResponse
+        .parse(send(new UserInfoRequest(endpoint, token).toHTTPRequest()));
+    if (!response.indicatesSuccess()) {
+      throw new IOException("the provider's UserInfo endpoint failed: "
+          + describe(response.toErrorResponse().getErrorObject()));
+    }
+    UserInfo claims = response.toSuccessResponse().getUserInfo();
+    if (claims == null) {
+      throw new IOException("the provider's UserInfo is a JWT; configure this client for plain JSON");
+    }
+    // OpenID Connect Core, section 5.3.2.
+    if (!claims.getSubject().getValue().equals(subject)) {
+      throw new IOException("the provider's UserInfo has another subject than its ID token");
+    }
+    return claims.toJSONObject();
+  }
+
+  private static HTTPResponse send(HTTPRequest request) throws IOException {
+    request.setConnectTimeout(TIMEOUT_MS);
+    request.setReadTimeout(TIMEOUT_MS);
+    request.setFollowRedirects(false);
+    return request.send();
+  }
+
+  private static String describe(@Nullable ErrorObject error) {
+    return error == null
+        ? "no details"
+        : Stream.of("HTTP " + error.getHTTPStatusCode(), error.getCode(), error.getDescription())
+            .filter(Objects::nonNull).collect(Collectors.joining(", "));
   }
 
   private ClientAuthentication authentication(OIDCProviderMetadata metadata) {
@@ -127,15 +172,26 @@ public final class IdentityProvider {
         : new ClientSecretPost(client, new Secret(options.clientSecret));
   }
 
-  private Person person(Map<String, Object> claims) {
-    String name = String
-        .valueOf(Stream.of("preferred_username", "email", "sub").filter(claim -> claims.get(claim) != null)
-            .findFirst().map(claims::get).orElseThrow());
+  /** The roles come from {@code claims}, which are those of the ID token or of UserInfo. */
+  private Person person(Map<String, Object> idToken, Map<String, Object> claims) {
+    String name = Stream.of("preferred_username", "email", "sub")
+        .flatMap(claim -> Stream.concat(values(idToken, claim).stream(), values(claims, claim).stream()))
+        .findFirst().orElseThrow();
     // Anybody can claim an address that the provider has not verified.
     boolean isUnverified = options.rolesClaim.equals("email")
         && !String.valueOf(claims.get("email_verified")).equals("true");
-    return new Person(options.issuer + " " + claims.get("sub"), name,
-        options.roles.grants(isUnverified ? List.of() : values(claims, options.rolesClaim)).toList());
+    List<String> values = values(claims, options.rolesClaim);
+    String claimed = options.rolesClaim + " is " + values;
+    if (values.isEmpty()) {
+      // Entra ID replaces a long list of groups with a reference to its own API.
+      claimed = values(idToken, "_claim_names." + options.rolesClaim).isEmpty()
+          ? "neither the ID token nor UserInfo has a value for " + options.rolesClaim
+          : "the provider left out " + options.rolesClaim + " because it has too many values";
+    } else if (isUnverified) {
+      claimed = "the provider has not verified " + values;
+    }
+    return new Person(options.issuer + " " + idToken.get("sub"), name,
+        options.roles.grants(isUnverified ? List.of() : values).toList(), claimed);
   }
 
   /** A name with dots is first taken whole, because some providers name claims by URLs. */

@@ -27,7 +27,7 @@ public final class OidcSettings {
   public static final Setting<String> SCOPES = Setting.string("oidc-scopes", "openid profile email",
       "Scopes to request, separated by spaces. Some providers need groups here.").since("0.3");
   public static final Setting<String> ROLES_CLAIM = Setting.string("oidc-roles-claim", "groups",
-      "Claim of the ID token that oidc-role-map is matched against. A dot selects a member, as in realm_access.roles.")
+      "Claim of the ID token, or else of UserInfo, that oidc-role-map is matched against. A dot selects a member, as in realm_access.roles.")
       .since("0.3");
   public static final Setting<String> ROLE_MAP = Setting.string("oidc-role-map", "",
       "Rules VALUE=ROLE or VALUE=TENANT/ROLE, separated by commas. The first that matches applies; without a match, the sign-on is refused.")

@@ -1,15 +1,19 @@
 package io.pika.manager.rest.sso;
 
-import io.pika.core.model.TenantNames;
 import io.pika.manager.rest.access.SessionApi;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.Route;
 import io.pika.manager.rest.http.Tokens;
+import io.pika.manager.rest.job.StateChanges;
+import io.pika.manager.state.request.AccessRequest;
+import io.pika.manager.state.request.Expected;
+import io.pika.manager.state.request.Request;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,8 +25,7 @@ public final class SignOnApi {
 
   private static final Logger LOG = LoggerFactory.getLogger(SignOnApi.class);
   private static final int MAX_PROVIDER_CALLS = 16;
-  private static final int NAME_CHARS = 40;
-  private static final int ID_CHARS = 16;
+  private static final int MAX_LOGGED_CHARS = 1000;
 
   private final @Nullable IdentityProvider provider;
   private final SessionApi sessions;
@@ -68,7 +71,7 @@ public final class SignOnApi {
     try {
       step.run(call, provider);
     } catch (IOException failure) {
-      LOG.warn("single sign-on failed: {}", String.valueOf(failure.getMessage()).replaceAll("\\p{C}", "?"));
+      LOG.warn("single sign-on failed: {}", printable(String.valueOf(failure.getMessage())));
       fail(call, Failure.PROVIDER);
     } finally {
       providerCalls.release();
@@ -88,35 +91,49 @@ public final class SignOnApi {
       return;
     }
     call.rememberSignOn(null);
+    // Before the log is written, because anybody can begin a sign-on.
+    sessions.countAttempt(call);
     String code = call.query("code");
     if (code == null || code.isBlank()) {
-      fail(call, Failure.DENIED);
+      String error = Objects.toString(call.query("error"), "");
+      LOG.warn("single sign-on failed: the provider sent no code: {}",
+          printable(error + " " + Objects.toString(call.query("error_description"), "")));
+      fail(call, error.isEmpty() || error.equals("access_denied") ? Failure.DENIED : Failure.PROVIDER);
       return;
     }
-    sessions.countAttempt(call);
-    IdentityProvider.Person person = configured.redeem(code, secret);
+    logIn(call, configured.redeem(code, secret));
+  }
+
+  private void logIn(Call call, IdentityProvider.Person person) throws InterruptedException {
+    ExternalAccounts accounts = new ExternalAccounts(person);
     RoleMap.Grant grant = person.grants().stream()
         .filter(each -> call.term().state().tenant(each.tenant()) != null)
         .findFirst().orElse(null);
     if (grant == null) {
-      sessions.recordRefusal(call, accountOf(person), "no rule of oidc-role-map matches");
+      LOG.warn("no rule of oidc-role-map matches {}: {}", accounts.newName(), printable(person.claimed()));
+      sessions.recordRefusal(call, accounts.newName(), "no rule of oidc-role-map matches");
       fail(call, Failure.UNMAPPED);
       return;
     }
+    String account = accounts.choose(call.term().state().access().accountsOf(grant.tenant()), grant.tenant());
     try {
-      sessions.beginExternal(call, TenantNames.qualify(grant.tenant(), accountOf(person)), grant.role());
+      // An account in an earlier tenant, or under an earlier name, would keep its role and its sessions.
+      for (String other : accounts.among(call.term().state().access().accounts())) {
+        if (!other.equals(account)) {
+          StateChanges.decide(call, new AccessRequest.RemoveAccount(other, Expected.ANY),
+              new Request.Author(account, call.caller().address()));
+        }
+      }
+      sessions.beginExternal(call, account, grant.role());
       call.redirect("/");
     } catch (ApiError refused) {
-      LOG.warn("single sign-on of {} failed: {}", accountOf(person), refused.getMessage());
+      LOG.warn("single sign-on of {} failed: {}", account, refused.getMessage());
       fail(call, Failure.ACCOUNT);
     }
   }
 
-  /** People can often choose their own name, so only the hash of their id keeps accounts apart. */
-  private static String accountOf(IdentityProvider.Person person) {
-    String name = person.name().replaceAll("[^A-Za-z0-9_.-]", "_");
-    return "sso-" + name.substring(0, Math.min(name.length(), NAME_CHARS)) + "-"
-        + Tokens.hash(person.id()).substring(0, ID_CHARS);
+  private static String printable(String text) {
+    return text.substring(0, Math.min(text.length(), MAX_LOGGED_CHARS)).replaceAll("\\p{C}", "?").strip();
   }
 
   private static void fail(Call call, Failure failure) {

@@ -3,6 +3,9 @@ package io.pika.manager.rest.sso;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.oauth2.sdk.pkce.CodeChallenge;
@@ -12,6 +15,7 @@ import com.nimbusds.oauth2.sdk.util.URLUtils;
 import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
 import io.pika.manager.rest.RestTestServer;
 import io.pika.manager.rest.RestTestServer.Answer;
+import io.pika.manager.state.access.AccountRecord;
 import io.pika.manager.state.access.Role;
 import io.pika.testkit.oidc.MockProvider;
 import java.net.URI;
@@ -19,7 +23,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 class SignOnTest {
@@ -29,6 +35,9 @@ class SignOnTest {
           URI.create("https://pika" + SignOnApi.CALLBACK),
           "email", "realm.groups",
           RoleMap.parse("CN=Ops = admin,\r\n pika-{tenant}={tenant}/operator, audit=acme/viewer"))));
+
+  private final Logger logger = (Logger) LoggerFactory.getLogger(SignOnApi.class);
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
   private interface TokenMaker {
     String make(JWTClaimsSet.Builder claims) throws Exception;
@@ -41,8 +50,15 @@ class SignOnTest {
         .isEqualTo(201);
   }
 
+  @BeforeEach
+  void captureLog() {
+    log.start();
+    logger.addAppender(log);
+  }
+
   @AfterEach
   void stop() {
+    logger.detachAppender(log);
     server.close();
     provider.close();
   }
@@ -98,6 +114,65 @@ class SignOnTest {
         .isNotEqualTo(first.path("account"));
     assertThat(session(this::signed, "CN=Ops").toString()).contains("\"role\":\"admin\"")
         .doesNotContain("acme");
+  }
+
+  @Test
+  void userInfoCountsIfTheIdTokenLacksTheClaimAndHasItsSubject() throws Exception {
+    provider.userInfo = "{\"sub\": \"1\", \"preferred_username\": \"dev\", \"realm\": {\"groups\": [\"CN=Ops\"]}}";
+    assertThat(session(this::signed).toString()).contains("\"role\":\"admin\"", "sso-dev-");
+    assertThat(session(this::signed, "audit").path("role").asString()).isEqualTo("viewer");
+    assertThat(location(signOn(claims -> signed(claims.subject("2"))))).isEqualTo("/?sso=provider");
+    assertThat(lastLogged()).contains("another subject");
+  }
+
+  @Test
+  void aPersonKeepsOneAccountThroughARenameAndAChangeOfTenant() throws Exception {
+    String admin = cookie(signOn(this::signed, "CN=Ops"));
+    String account = get("/api/v1/session", admin).json().path("account").asString();
+    // Release 0.3.0 made a second account after a rename.
+    assertThat(
+        server.call(server.token(Role.ADMIN), "PUT", "/api/v1/accounts/" + account.replace("dev_", "later_"),
+            "{\"role\":\"admin\",\"password\":\"correct horse battery\"}").status())
+        .isEqualTo(200);
+
+    assertThat(
+        session(claims -> signed(claims.claim("email", "renamed@example.com")), "CN=Ops").path("account")
+            .asString())
+        .isEqualTo(account);
+    assertThat(server.term().state().access().accounts()).extracting(AccountRecord::name)
+        .containsExactly(account);
+
+    session(this::signed, "audit");
+    assertThat(server.term().state().access().accounts()).extracting(AccountRecord::role)
+        .containsExactly(Role.VIEWER);
+    assertThat(get("/api/v1/session", admin).status()).isEqualTo(401);
+  }
+
+  @Test
+  void theLogSaysWhyASignOnFailed() throws Exception {
+    assertThat(refusedByProvider("invalid_scope&error_description=no%0Agroups")).isEqualTo("/?sso=provider");
+    assertThat(lastLogged()).endsWith("invalid_scope no?groups");
+    assertThat(refusedByProvider("access_denied")).isEqualTo("/?sso=denied");
+    assertThat(lastLogged()).endsWith("access_denied");
+    signOn(this::signed, "/ops");
+    assertThat(lastLogged()).endsWith("realm.groups is [/ops]");
+    signOn(this::signed);
+    assertThat(lastLogged()).endsWith("neither the ID token nor UserInfo has a value for realm.groups");
+    signOn(claims -> signed(claims.claim("_claim_names", Map.of("realm.groups", "src1"))));
+    assertThat(lastLogged()).contains("too many values");
+  }
+
+  private String refusedByProvider(String error) throws Exception {
+    Answer begun = get("/api/v1/session/oidc", "");
+    return location(get(SignOnApi.CALLBACK + "?error=" + error + "&state="
+        + AuthenticationRequest.parse(URI.create(location(begun))).getState(), cookie(begun)));
+  }
+
+  private String lastLogged() {
+    // The appender appends under this lock, on the server's threads.
+    synchronized (log) {
+      return log.list.getLast().getFormattedMessage();
+    }
   }
 
   @Test
