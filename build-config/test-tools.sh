@@ -44,9 +44,23 @@ install_for_lint() {
 install_for_long_suites() {
   local browser=(chromium)
   ! { command -v chromium-browser || command -v google-chrome; } >/dev/null || browser=()
-  apt_install python3-{redis,celery,rq,django-redis,flake8} ruby-sidekiq:sidekiq prometheus-redis-exporter faketime ${browser[@]+"${browser[@]}"}
+  apt_install python3-{redis,celery,rq,django-redis,flake8} ruby-sidekiq:sidekiq prometheus-redis-exporter faketime haproxy ${browser[@]+"${browser[@]}"}
+  # Debian's nginx would start a web server.
+  conda_install nginx=1.31 "$user_cache/tools-nginx" nginx "the tests with nginx"
+  install_keycloak
   conda_install kubernetes-server=1.34 "$user_cache/tools-kubernetes" kube-apiserver "the Kubernetes tests"
   conda_install kubernetes-helm=4 "$user_cache/tools-kubernetes" helm "the Kubernetes tests"
+}
+
+install_keycloak() {
+  local version=26.7.3 home=$user_cache/tools-keycloak
+  [ ! -d "$home" ] || return 0
+  say "installing Keycloak $version from Maven Central into $home"
+  rm -rf "$home.new"
+  { maven -q -N dependency:unpack "-Dartifact=org.keycloak:keycloak-quarkus-dist:$version:tar.gz" \
+    "-DoutputDirectory=$home.new" "-DmarkersDirectory=$home.new" >&2 && mv "$home.new/keycloak-$version" "$home"; } ||
+    say "the test with Keycloak is skipped: it could not be installed"
+  rm -rf "$home.new"
 }
 
 install_for_pods() {
@@ -59,7 +73,7 @@ is_installed() {
   local module=${1#python3-}
   case "$1" in
     python3-*) { python3 -c "import ${module//-/_}" || /usr/bin/python3 -c "import ${module//-/_}"; } 2>/dev/null ;;
-    *) command -v "${1#*:}" >/dev/null ;;
+    *) PATH=$PATH:/usr/sbin command -v "${1#*:}" >/dev/null ;;
   esac
 }
 

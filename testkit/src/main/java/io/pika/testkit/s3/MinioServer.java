@@ -1,9 +1,9 @@
 package io.pika.testkit.s3;
 
 import io.pika.testkit.process.FreePort;
+import io.pika.testkit.process.InstalledTools;
 import io.pika.testkit.process.Pause;
 import io.pika.testkit.process.Signals;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** A MinIO process on a free loopback port. It ends with this JVM at the latest. */
 public final class MinioServer implements AutoCloseable {
@@ -35,15 +34,7 @@ public final class MinioServer implements AutoCloseable {
 
   /** The {@code minio} on the PATH, or the one that {@code ./pika test} installs. */
   public static Optional<Path> program() {
-    Map<String, String> environment = System.getenv();
-    String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
-    if (cache.isEmpty()) {
-      cache = environment.getOrDefault("HOME", System.getProperty("user.home")) + "/.cache";
-    }
-    String path = environment.getOrDefault("PATH", "");
-    return Stream.concat(Stream.of(path.split(File.pathSeparator)), Stream.of(cache + "/pika/tools/bin"))
-        .map(each -> Path.of(each, "minio")).filter(Files::isRegularFile).filter(Files::isExecutable)
-        .findFirst();
+    return InstalledTools.find("minio", "tools");
   }
 
   /** Starts a server without buckets and waits until it is ready. Its data and log go into the directory. */
