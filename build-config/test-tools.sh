@@ -48,6 +48,9 @@ install_for_long_suites() {
   # Debian's nginx would start a web server.
   conda_install nginx=1.31 "$user_cache/tools-nginx" nginx "the tests with nginx"
   install_keycloak
+  install_redis_py
+  conda_install seaweedfs=4.18 "$user_cache/tools-stores" weed "the tests on SeaweedFS"
+  conda_install garage=2.2 "$user_cache/tools-stores" garage "the tests on Garage"
   conda_install kubernetes-server=1.34 "$user_cache/tools-kubernetes" kube-apiserver "the Kubernetes tests"
   conda_install kubernetes-helm=4 "$user_cache/tools-kubernetes" helm "the Kubernetes tests"
 }

@@ -27,6 +27,7 @@
 #s3-endpoint: ""                                 # storage: an S3-compatible server; empty: Amazon S3
 #s3-region: ""                                   # storage: empty: AWS_REGION or the AWS profile
 #s3-ca-file: ""                                  # storage: CA certificates for the S3 server
+#s3-single-writer: no                            # only for a standalone server
 #upload-interval: 10s                            # storage: how long records may wait for upload
 #small-upload-interval: 5m                       # storage: the same for less than 1 MB
 #history-ratio: 10                               # storage: a table's history, as a multiple of its size; 0: no limit

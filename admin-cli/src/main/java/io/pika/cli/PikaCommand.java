@@ -172,6 +172,10 @@ public final class PikaCommand implements Runnable {
           .addSubcommand(new RestoreKeysCommand(surroundings))
           .addSubcommand(new RestoreCommands.Reset(surroundings));
     }
+    CommandLine store = root.getSubcommands().get("object-store");
+    if (store != null) {
+      store.addSubcommand(new StoreCheckCommand(surroundings));
+    }
     CommandGroups.apply(root);
     root.getCommandSpec().version("pika " + surroundings.version());
     Screen screen = surroundings.screen();

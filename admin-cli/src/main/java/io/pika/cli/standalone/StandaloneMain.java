@@ -111,7 +111,7 @@ public final class StandaloneMain {
     if (dir.description().isEmpty() && !description.store().equals(StoreSetup.DEFAULT)) {
       ObjectStoreCheck store = new ObjectStoreCheck(dir, description.store(),
           node.get(NodeSettings.S3_REGION),
-          node.get(NodeSettings.S3_CA_FILE));
+          node.get(NodeSettings.S3_CA_FILE), node.get(NodeSettings.S3_SINGLE_WRITER));
       store.verifyForTables();
       if (!store.clusters(ObjectStoreCheck.UNCHANGED).isEmpty()) {
         LOG.warn(

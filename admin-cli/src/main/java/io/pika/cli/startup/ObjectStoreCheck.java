@@ -28,7 +28,8 @@ import java.util.regex.Pattern;
  *
  * @param caFile empty for Java's trust store
  */
-public record ObjectStoreCheck(ClusterDir dir, StoreSetup setup, String region, Path caFile) {
+public record ObjectStoreCheck(ClusterDir dir, StoreSetup setup, String region, Path caFile,
+    boolean singleWriter) {
   public static final String UNCHANGED = "Nothing was changed.";
   private static final Pattern CLUSTER_DIRECTORY = Pattern
       .compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/");
@@ -43,13 +44,14 @@ public record ObjectStoreCheck(ClusterDir dir, StoreSetup setup, String region, 
     Path settings = dir.settings(cluster.isStandalone() ? new Member.Standalone() : new Member.Node(1));
     Path caFile = Settings.peek(NodeSettings.S3_CA_FILE, settings);
     return new ObjectStoreCheck(dir, cluster.store(), Settings.peek(NodeSettings.S3_REGION, settings),
-        caFile.toString().isEmpty() ? caFile : dir.root().resolve(caFile));
+        caFile.toString().isEmpty() ? caFile : dir.root().resolve(caFile),
+        cluster.isStandalone() && Settings.peek(NodeSettings.S3_SINGLE_WRITER, settings));
   }
 
   /** The check of a storage server, for a store that is about to get serverless tables. */
   public void verifyForTables() throws LocalTrouble {
     send(UNCHANGED, store -> {
-      StoreProbe.checkOnce(store);
+      StoreProbe.checkOnce(store, !singleWriter);
       return store.location();
     });
   }

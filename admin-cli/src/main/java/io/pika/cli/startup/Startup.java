@@ -138,6 +138,9 @@ public final class Startup {
     if (wanted.store().usesS3()) {
       ObjectStoreCheck.of(cluster.dir(), wanted).verifyReadable(ObjectStoreCheck.UNCHANGED
           + " A cluster reads s3-region and s3-ca-file from etc/node-1.yaml, node-2.yaml and node-3.yaml.");
+      if (Settings.peek(NodeSettings.S3_SINGLE_WRITER, cluster.dir().settings(standalone))) {
+        ObjectStoreCheck.of(cluster.dir(), wanted).verifyForTables();
+      }
     }
     if (cluster.running(standalone).isPresent()) {
       LocalCluster.checkPorts(wanted.members(), wanted.ports(),

@@ -1,5 +1,6 @@
 package io.pika.node;
 
+import io.pika.node.objectstore.SingleWriterStore;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.core.grpc.RefusalCounters;
 import io.pika.core.model.NodeProfile;
@@ -122,6 +123,9 @@ final class Roles implements AutoCloseable {
         wal ? freePort(settings, NodeSettings.RAFT_PORT, host) : 0,
         settings.get(NodeSettings.REVISION), settings.get(NodeSettings.HOST_LABEL));
     boolean backups = roles.contains(NodeRole.DATA) && !settings.get(NodeSettings.OBJECT_STORE).isBlank();
+    if (settings.get(NodeSettings.S3_SINGLE_WRITER) && !colocation.rpc().isInProcess()) {
+      throw new StartException(ExitCode.USAGE, "s3-single-writer is only for a standalone server");
+    }
     this.objects = storage || backups ? objectStore(settings) : null;
   }
 
@@ -217,7 +221,11 @@ final class Roles implements AutoCloseable {
   /** The storage server starts first, and shares its guard with the backup service. */
   private GuardedObjectStore guard(Node node, ObjectStore store, GuardedObjectStore.Witness witness) {
     if (guarded == null) {
-      guarded = new GuardedObjectStore(store, node.identity().clusterId(), node.topology(), witness);
+      String clusterId = node.identity().clusterId();
+      boolean emulates = settings.get(NodeSettings.S3_SINGLE_WRITER)
+          && ObjectStores.directoryOf(store.location()) == null;
+      guarded = new GuardedObjectStore(emulates ? new SingleWriterStore(store, clusterId) : store, clusterId,
+          node.topology(), witness);
     }
     return guarded;
   }

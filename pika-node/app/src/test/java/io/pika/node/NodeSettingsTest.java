@@ -83,6 +83,7 @@ class NodeSettingsTest {
       s3-endpoint:
       s3-region:
       s3-ca-file:
+      s3-single-writer: no
       upload-interval: 10s
       small-upload-interval: 5m
       history-ratio: 10

@@ -17,7 +17,8 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "object-store", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
-    "Replace a lost object store.", "A store that was moved by copying all its objects needs no command."})
+    "Test an object store, or replace a lost one.",
+    "A store that was moved by copying all its objects needs no command."})
 public final class ObjectStoreCommands implements Runnable {
   private final Surroundings surroundings;
 

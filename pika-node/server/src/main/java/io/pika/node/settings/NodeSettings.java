@@ -213,6 +213,9 @@ public final class NodeSettings {
       "Region of the bucket; empty: AWS_REGION or the AWS profile, else us-east-1.").since("0.2");
   public static final Setting<Path> S3_CA_FILE = Setting.path("s3-ca-file", "",
       "PEM CA certificates for verifying the S3 server. Empty: Java's trust store.").since("0.3");
+  public static final Setting<Boolean> S3_SINGLE_WRITER = Setting.bool("s3-single-writer", false,
+      "Standalone only: accept a bucket without create-only writes, such as Garage's. No second server may run with a copy of the directory.")
+      .since("0.4");
   public static final Setting<Duration> UPLOAD_INTERVAL = Setting.duration("upload-interval", "10s",
       "Role storage: how long committed records may wait before they are uploaded. With over 20 tables of shared compute nodes,"
           + " those wait longer in proportion, up to 90 s.")
@@ -316,7 +319,8 @@ public final class NodeSettings {
       BROADCAST_TIMEOUT,
       FSYNC, ACKS_TIMEOUT, REPL_LOG_SIZE, REPL_COPY_RATE, REPL_COPY_LATENCY, REPL_COMPARE_RATE,
       BACKGROUND_LATENCY, BACKGROUND_MIN_CPU, OBJECT_STORE,
-      S3_ENDPOINT, S3_REGION, S3_CA_FILE, UPLOAD_INTERVAL, SMALL_UPLOAD_INTERVAL, HISTORY_RATIO,
+      S3_ENDPOINT, S3_REGION, S3_CA_FILE, S3_SINGLE_WRITER, UPLOAD_INTERVAL, SMALL_UPLOAD_INTERVAL,
+      HISTORY_RATIO,
       HISTORY_ALLOWANCE,
       STORAGE_CACHE, CACHE_DIRECTORY_STORE, COMPUTE_CACHE, VECTOR_CACHE, WAL_TABLE_LIMIT, WAKE_TIMEOUT,
       METERING, THROTTLE_MAX_DELAY, UNIT_MILLICORES, UNIT_CACHE, HOST_UNITS, COMPUTE_REHEARSAL,

@@ -26,7 +26,8 @@ public interface ObjectStore extends AutoCloseable {
   List<String> list(String prefix) throws ObjectStoreException;
 
   /**
-   * One page of {@link #list(String)}. It is shorter than the limit only at the end.
+   * One page of {@link #list(String)}. It is shorter than the limit only at the end. SeaweedFS sorts each directory by itself, which puts
+   * {@code a/1} before {@code a-1}. So under a prefix that is paged, no name may extend a directory's name with a hyphen or a dot.
    *
    * @param after only greater keys are listed; empty for the first page
    */
@@ -34,7 +35,7 @@ public interface ObjectStore extends AutoCloseable {
     return list(prefix).stream().filter(key -> key.compareTo(after) > 0).limit(limit).toList();
   }
 
-  /** The sorted prefixes one level below a prefix that have objects. Each is whole and ends in a slash. */
+  /** The sorted prefixes one level below a prefix that have objects, or had until recently. Each is whole and ends in a slash. */
   default List<String> listDirectories(String prefix) throws ObjectStoreException {
     return list(prefix).stream().map(key -> key.substring(0, key.indexOf('/', prefix.length()) + 1))
         .filter(directory -> !directory.isEmpty()).distinct().toList();

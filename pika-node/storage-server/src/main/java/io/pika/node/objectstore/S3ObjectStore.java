@@ -124,11 +124,16 @@ final class S3ObjectStore implements ObjectStore {
   @Override
   public List<String> list(String prefix, String after, int limit) throws ObjectStoreException {
     String absolute = location.prefix() + ObjectKeys.checkPrefix(prefix);
+    // SeaweedFS ignores the prefix if the start is outside it.
+    boolean startsInside = !after.isEmpty() && after.startsWith(prefix);
+    if (!startsInside && after.compareTo(prefix) > 0) {
+      return List.of();
+    }
     try {
       return read(0, (s3, timeout) -> s3
           .listObjectsV2Paginator(request -> request.bucket(location.bucket()).prefix(absolute).maxKeys(limit)
               .overrideConfiguration(timeout)
-              .startAfter(after.isEmpty() ? null : location.prefix() + after))
+              .startAfter(startsInside ? location.prefix() + after : null))
           .stream().flatMap(page -> page.contents().stream())
           .map(object -> object.key().substring(location.prefix().length())).filter(ObjectKeys::isValid)
           .limit(limit).toList());

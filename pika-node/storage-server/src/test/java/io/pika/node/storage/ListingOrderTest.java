@@ -35,7 +35,7 @@ class ListingOrderTest {
     return Stream.of(keys -> keys.reversed(),
         by(Comparator.comparingInt(key -> Integer.reverse(key.hashCode()))),
         by(String.CASE_INSENSITIVE_ORDER), by(Comparator.comparingInt(String::length)),
-        by(Comparator.comparing(key -> key.replace('/', '\0'))),
+        by(Comparator.comparingInt(key -> key.split("/", -1).length)),
         keys -> keys.stream().skip(keys.size() / 2).toList());
   }
 
@@ -67,6 +67,16 @@ class ListingOrderTest {
     try (StorageServer server = start(TableState.READY)) {
       await(() -> server.problems().toString().contains(ERROR));
       assertThat(store.list("t1/")).isEmpty();
+    }
+  }
+
+  @Test
+  void aStoreThatSortsEachDirectoryByItselfWorks() throws Exception {
+    store.pageOrder = (_, keys) -> by(Comparator.comparing(key -> key.replace('/', '\0'))).apply(keys);
+    try (StorageServer server = start(TableState.READY)) {
+      model.put("a", 1);
+      await(() -> model.extent().retainedBytes() == 0);
+      assertThat(server.problems()).isEmpty();
     }
   }
 

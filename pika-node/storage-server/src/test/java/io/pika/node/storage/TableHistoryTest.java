@@ -306,6 +306,25 @@ class TableHistoryTest {
     assertThat(store.keysEndingIn(".delta")).as("released objects of an idle parent").isEmpty();
   }
 
+  /** In a versioned bucket, each manifest before the known one has left a delete marker. */
+  @Test
+  void aStandbyListsManifestsFromTheOneThatItKnows() throws Exception {
+    ManualServer server = writeAt(10, 20, 30);
+    Manifest head = server.table.fetchManifest();
+    server.blocks.putManifest(ObjectName.manifest(PREFIX, head.getNumber()), head);
+    Catalog catalog = new Catalog(server.blocks);
+    catalog.arrived(PREFIX);
+    Set<String> listed = new HashSet<>();
+    store.pageOrder = (_, keys) -> {
+      listed.addAll(keys);
+      return keys;
+    };
+    store.objects.put(ObjectName.manifest(PREFIX, head.getNumber() - 1), new byte[0]);
+    catalog.arrived(PREFIX);
+    assertThat(listed).filteredOn(key -> key.startsWith(PREFIX + ObjectName.MANIFESTS))
+        .containsExactly(ObjectName.manifest(PREFIX, head.getNumber()));
+  }
+
   @Test
   void catalogListsTablesAndNamesDamage() throws Exception {
     ManualServer server = writeAt(10, 20, 30);

@@ -1,5 +1,8 @@
 package io.pika.node.storage.history;
 
+import java.util.Objects;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Cache;
 import io.pika.core.rpc.HistoryProto.BucketTable;
 import io.pika.core.rpc.HistoryProto.ListTablesReply;
 import io.pika.core.rpc.StorageProto.Manifest;
@@ -22,6 +25,7 @@ public final class Catalog {
   private static final Pattern TABLE_PREFIX = Pattern
       .compile("[\\w-]+/" + TENANTS + "[\\w-]+/" + TABLES + "[\\w-]+/");
   private static final int PAGE_TABLES = 32;
+  private static final int MAX_FOLLOWED_TABLES = 20_000;
   /** Leaves room in the reply for one more descriptor of the largest size. */
   private static final int PAGE_BYTES = 1 << 20;
 
@@ -31,6 +35,9 @@ public final class Catalog {
 
   private final BlockStore blocks;
   private final References references;
+  /** They remember their heads, so that a standby's rounds do not list past the delete markers of a versioned bucket. */
+  private final Cache<String, Manifests> followed = Caffeine.newBuilder().maximumSize(MAX_FOLLOWED_TABLES)
+      .build();
 
   public Catalog(BlockStore blocks) {
     this.blocks = blocks;
@@ -76,6 +83,7 @@ public final class Catalog {
 
   /** One table of a replicated bucket, as far as its objects have arrived. */
   public ListTablesReply arrived(String prefix) throws StorageException {
+    followed.asMap().computeIfAbsent(prefix, _ -> new Manifests(blocks, prefix));
     return ListTablesReply.newBuilder()
         .addAllTables(
             describe(prefix, head -> ManifestContents.arrived(blocks, prefix, head)).stream().toList())
@@ -113,7 +121,8 @@ public final class Catalog {
 
   /** The newest manifest of a table whose WAL is not available: number 0 if it never uploaded one, empty if there is no such table. */
   public Optional<Manifest> head(String prefix) throws StorageException {
-    Manifests manifests = new Manifests(blocks, prefix);
+    Manifests manifests = Objects.requireNonNullElseGet(followed.getIfPresent(prefix),
+        () -> new Manifests(blocks, prefix));
     if (manifests.isDropped()) {
       return Optional.empty();
     }

@@ -4,9 +4,7 @@ import io.pika.core.rate.Backoff;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.objectstore.StoreHealth;
 import io.pika.node.storage.ObjectStoreException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
@@ -19,8 +17,6 @@ public final class StoreProbe implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreProbe.class);
   private static final int WARNING_CHECK_MINUTES = 10;
   private static final Backoff RETRY_MS = new Backoff(200, 5000);
-  /** Written in this order. Sorting by time, length, number, letter case or directory gives another order than sorting by bytes. */
-  private static final List<String> NAMES = List.of("probe", "a/1", "9", "Z", "a-1", "10");
 
   private final ObjectStore objects;
   private final OrderedListings listings;
@@ -44,10 +40,10 @@ public final class StoreProbe implements Runnable {
   }
 
   /** Tests a store once, as a storage server does. It writes and deletes a few objects under a prefix of its own. */
-  public static void checkOnce(ObjectStore store) throws ObjectStoreException {
+  public static void checkOnce(ObjectStore store, boolean needsCreateOnly) throws ObjectStoreException {
     String prefix = "probe-" + UUID.randomUUID() + "/";
     OrderedListings listings = new OrderedListings(store, prefix);
-    new StoreProbe(listings, listings, prefix, new Semaphore(0), new StoreHealth()).probe();
+    new StoreProbe(listings, listings, prefix, new Semaphore(0), new StoreHealth()).probe(needsCreateOnly);
   }
 
   boolean hasResult() {
@@ -110,7 +106,7 @@ public final class StoreProbe implements Runnable {
     failures.drainPermits();
     unsuitable = false;
     try {
-      probe();
+      probe(true);
     } catch (ObjectStoreException | RuntimeException e) {
       String cause = e instanceof ObjectStoreException
           ? String.valueOf(e.getMessage())
@@ -139,49 +135,34 @@ public final class StoreProbe implements Runnable {
         : StoreHealth.Failure.MISCONFIGURED;
   }
 
-  private void probe() throws ObjectStoreException {
-    List<String> keys = NAMES.stream().map(name -> prefix + name).toList();
+  private void probe(boolean needsCreateOnly) throws ObjectStoreException {
+    ProbeObjects probed = new ProbeObjects(objects, prefix);
     boolean overwritten;
     try {
-      for (String key : keys) {
-        objects.putIfAbsent(key, ByteBuffer.allocate(1));
-      }
-      overwritten = objects.putIfAbsent(keys.getFirst(), ByteBuffer.allocate(1));
+      probed.write();
+      overwritten = !probed.isCreateOnly();
     } catch (ObjectStoreException e) {
       refusesWrites = true;
       throw e;
     }
     refusesWrites = false;
     try {
-      if (overwritten) {
-        throw unusable("it ignores If-None-Match, or its own header for that, and overwrites objects");
+      if (overwritten && needsCreateOnly) {
+        throw unusable("it ignores If-None-Match, or its own header for that, and overwrites objects;"
+            + " only a standalone server with s3-single-writer can use it");
       }
-      check(keys);
+      if (!probed.areVisible()) {
+        throw unusable("a new object is not visible at once");
+      }
+      if (!probed.arePagedInOrder()) {
+        throw listings.distrust(prefix);
+      }
+      listings.trust();
     } catch (ObjectStoreException e) {
-      deleteAll(keys);
+      probed.delete();
       throw e;
     }
-    deleteAll(keys);
-  }
-
-  private void check(List<String> keys) throws ObjectStoreException {
-    List<String> sorted = objects.list(prefix);
-    if (objects.get(keys.getLast(), 0, 1).length != 1 || !sorted.containsAll(keys)) {
-      throw unusable("a new object is not visible at once");
-    }
-    int half = sorted.size() / 2;
-    if (!objects.list(prefix, "", half).equals(sorted.subList(0, half))
-        || !objects.list(prefix, sorted.get(half - 1), sorted.size())
-            .equals(sorted.subList(half, sorted.size()))) {
-      throw listings.distrust(prefix);
-    }
-    listings.trust();
-  }
-
-  private void deleteAll(List<String> keys) throws ObjectStoreException {
-    for (String key : keys) {
-      objects.delete(key);
-    }
+    probed.delete();
   }
 
   private ObjectStoreException unusable(String cause) {
