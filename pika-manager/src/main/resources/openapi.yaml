@@ -98,6 +98,30 @@ paths:
       summary: Remove an entry from the tenant-to-region map
       x-role: admin
       responses: {"200": {description: "The regions and the map"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/webhooks:
+    get:
+      summary: List the webhooks for alerts
+      description: A URL can be a credential, so only its origin is shown. `deliveredAt` and `error` are those of the current leader.
+      x-role: viewer
+      responses: {"200": {description: "{webhooks: [{name, origin, format, tenant, deliveredAt, error}]}"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/webhooks/{webhook}:
+    parameters: [{name: webhook, in: path, required: true, schema: {type: string}}]
+    put:
+      summary: Add or replace a webhook
+      description: With `tenant`, it gets only that tenant's alerts. Only the reply for a new webhook has the `secret` that signs its deliveries.
+      x-role: admin
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [url], properties: {url: {type: string}, format: {type: string, enum: [alertmanager, slack]}, tenant: {type: string}}}}}}
+      responses: {"200": {description: "{name, origin, format, tenant, secret}"}, default: {$ref: "#/components/responses/Error"}}
+    delete:
+      summary: Remove a webhook
+      x-role: admin
+      responses: {"200": {description: The remaining webhooks}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/webhooks/{webhook}/test:
+    parameters: [{name: webhook, in: path, required: true, schema: {type: string}}]
+    post:
+      summary: Send a test alert, and wait for the receiver's reply
+      x-role: admin
+      responses: {"200": {description: The webhook}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/encryption:
     get:
       summary: Get the status of encryption at rest

@@ -10,6 +10,7 @@ import type {
   Account, Activation, Alert, AuditEntry, BigKey, Cluster, Failover, History, HotKey, Job, JobStatus, MoveOrder, NewTable, Node, Occurrence, Placement, Plan, Role, Seen, Session,
   SlotRange, SlowCommand, Table, Token, User,
 } from './types';
+import type { Webhook, WebhookFormat } from './webhooks';
 
 const get = <T>(route: string, query?: Query) => request<T>('GET', route, { query });
 const post = <T>(route: string, body?: unknown, query?: Query, seen?: Seen) => request<T>('POST', route, { body, query, seen });
@@ -111,6 +112,13 @@ export const standby = {
   disable: () => post<Standby>('/standby/disable'),
   follow: (source: string) => post<Standby>('/standby/follow', { source }),
   promote: (acceptLoss: boolean) => post<Standby>('/standby/promote', { acceptLoss }),
+};
+
+export const webhooks = {
+  list: () => get<{ webhooks: Webhook[] }>('/webhooks').then((answer) => answer.webhooks),
+  put: (name: string, webhook: { url: string; format: WebhookFormat; tenant: string }) => put<Webhook>(`/webhooks${path(name)}`, webhook),
+  test: (name: string) => post<Webhook>(`/webhooks${path(name)}/test`),
+  remove: (name: string) => remove(`/webhooks${path(name)}`),
 };
 
 export const regions = {

@@ -9,6 +9,7 @@ import { Button, Card, Page, Switch, Text, Trouble } from '../ui/parts';
 import { ClusterWide } from '../ui/scope';
 import { paint, theme } from '../ui/theme';
 import { UpgradeCard } from '../ui/upgrade';
+import { WebhooksCard } from '../ui/webhooks';
 import { who } from '../ui/who';
 import { language, say, speak, t } from '../words/words';
 
@@ -21,6 +22,7 @@ export function SettingsPage() {
         {session?.account && <Password />}
         <ClusterWide><About /><UpgradeCard /><EncryptionCard /></ClusterWide>
       </div>
+      <ClusterWide><WebhooksCard /></ClusterWide>
     </Page>
   );
 }

@@ -20,7 +20,7 @@ final class CommandGroups {
       new Group("Use a database", "table connection-string shell changes import export backup usage"),
       new Group("Sign in and grant access",
           "login logout profile tenant user account token audit encryption"),
-      new Group("Monitor", "status top doctor serverless job timeline history watch"),
+      new Group("Monitor", "status top doctor serverless job timeline history watch webhook"),
       new Group("Operate the cluster", "node restart upgrade revision region compute-ticket"),
       new Group("Recover from a disaster", "standby recover wal object-store meta"),
       new Group("Place classic tables", "slot range rebalance balancing failover raft"),

@@ -1,5 +1,7 @@
 package io.pika.cli;
 
+import io.pika.cli.command.monitoring.WebhookCommands;
+import io.pika.cli.command.backup.StoreCheckCommand;
 import io.pika.cli.api.ApiException;
 import io.pika.cli.command.ExitCode;
 import io.pika.cli.command.Surroundings;
@@ -149,6 +151,7 @@ public final class PikaCommand implements Runnable {
         new AccountCommands(surroundings),
         new AuditCommand(surroundings),
         new TimelineCommand(surroundings),
+        new WebhookCommands(surroundings),
         new HistoryCommand(surroundings),
         new ShellCommand(surroundings),
         new ImportCommand(surroundings),

@@ -1,5 +1,7 @@
 package io.pika.manager.metadatabackup;
 
+import io.pika.manager.state.request.DeploymentRequest;
+import io.pika.manager.state.cluster.Webhook;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.encryption.MasterKeys;
 import io.pika.core.meta.Write;
@@ -35,7 +37,7 @@ import java.util.TreeSet;
 
 /**
  * Copies from a lost cluster's metadata backup what its tables' descriptors lack: tenants without tables, self-service bounds, tokens,
- * accounts and backup policies. It replaces nothing that this cluster has, so it can be repeated. For one run on one thread.
+ * accounts, webhooks and backup policies. It replaces nothing that this cluster has, so it can be repeated. For one run on one thread.
  */
 public final class MetadataRecovery {
   /** What a lost cluster knew at a time. */
@@ -99,8 +101,23 @@ public final class MetadataRecovery {
                 Expected.ANY));
       }
     }
+    copyWebhooks();
     matchTables();
     return new Result(owners.size() - 1, tokens.size(), accounts.size(), List.copyOf(problems));
+  }
+
+  private void copyWebhooks() throws InterruptedException {
+    for (Webhook each : lost.cluster().webhooks()) {
+      TenantRecord before = lost.tenant(each.tenant());
+      TenantRecord now = before != null && owners.contains(before.name())
+          ? state.tenant(before.name())
+          : null;
+      if (state.cluster().webhook(each.name()).isEmpty() && (now != null || each.tenant() == Webhook.ALL)) {
+        decisions.decide(new DeploymentRequest.PutWebhook(
+            new Webhook(each.name(), each.url(), each.format(), now == null ? Webhook.ALL : now.id(),
+                each.secret())));
+      }
+    }
   }
 
   private boolean isOwned(String qualifiedName) {

@@ -1,5 +1,7 @@
 package io.pika.manager.rest;
 
+import io.pika.manager.rest.monitoring.WebhooksApi;
+import io.pika.manager.monitoring.webhook.AlertWebhooks;
 import io.grpc.StatusRuntimeException;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
@@ -96,6 +98,7 @@ public final class RestServer implements AutoCloseable {
   private final EventsApi events;
   private final TenantGate tenants;
   private final StandbyRounds standbyRounds;
+  private final AlertWebhooks webhooks;
   private final List<Route> routes;
   private final Javalin server;
   private volatile Supplier<List<String>> problems = List::of;
@@ -141,6 +144,9 @@ public final class RestServer implements AutoCloseable {
     this.tenants = new TenantGate(random, nowMs);
     this.standbyRounds = new StandbyRounds(terms, channels, nowMs);
     metrics.add(standbyRounds);
+    this.webhooks = new AlertWebhooks(options.self().url(), nowMs);
+    recorder.onAlerts(webhooks::update);
+    metrics.add(webhooks);
     this.routes = List.copyOf(table(options, channels, random));
     this.server = Javalin.create(config -> configure(config, options));
     server.start();
@@ -153,6 +159,7 @@ public final class RestServer implements AutoCloseable {
     all.addAll(cluster.routes());
     all.addAll(events.routes(cluster));
     all.addAll(history.routes());
+    all.addAll(new WebhooksApi(webhooks, random).routes());
     all.addAll(new NodesApi().routes());
     all.addAll(new KeysApi().routes());
     all.addAll(new SlowLogApi().routes());

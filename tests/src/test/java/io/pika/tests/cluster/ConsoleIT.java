@@ -1,5 +1,10 @@
 package io.pika.tests.cluster;
 
+import java.nio.charset.StandardCharsets;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import com.sun.net.httpserver.HttpServer;
+import java.util.concurrent.CopyOnWriteArrayList;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -224,6 +229,38 @@ class ConsoleIT {
       assertThat(opened.locator("main").filter(new Locator.FilterOptions().setHasText("onerror=")))
           .isVisible();
       assertThat(opened.locator("img[src=x]")).hasCount(0);
+    }
+  }
+
+  @Test
+  void aWebhookIsAddedTestedAndDeleted(TestCluster cluster) throws IOException {
+    List<String> received = new CopyOnWriteArrayList<>();
+    HttpServer receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0,
+        "/", exchange -> {
+          try (exchange) {
+            received.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            exchange.sendResponseHeaders(200, -1);
+          }
+        });
+    receiver.start();
+    try {
+      Page opened = openAs(cluster, cluster.adminToken());
+      opened.navigate("/settings");
+      button(opened, "Add webhook").click();
+      opened.locator("dialog input").first().fill("ops");
+      opened.locator("dialog input").nth(1)
+          .fill("http://127.0.0.1:" + receiver.getAddress().getPort() + "/hook");
+      opened.locator("dialog button[type=submit]").click();
+      assertThat(opened.locator("dialog .secret")).containsText("whsec_");
+      opened.locator("dialog footer button.main").click();
+      button(opened, "Send test").click();
+      assertThat(opened.getByText("The test alert was accepted")).isVisible();
+      assertThat(received).anyMatch(body -> body.contains("this is a test of the webhook"));
+      button(opened, "Delete").click();
+      opened.locator("dialog footer button").last().click();
+      assertThat(opened.getByText("Alerts are not sent anywhere.")).isVisible();
+    } finally {
+      receiver.stop(0);
     }
   }
 

@@ -135,6 +135,12 @@ public final class QuotaAlerts {
         .toList();
   }
 
+  /** Those of every tenant and table, without the bound of {@link #list}. */
+  public synchronized List<Alert> all() {
+    return Stream.of(warned, throttled, fullTenants, fullTables, maxSizeTables)
+        .flatMap(alerts -> alerts.values().stream()).toList();
+  }
+
   public synchronized List<Alert> of(int tenant) {
     return Stream.concat(
         Stream.of(warned, throttled, fullTenants).flatMap(alerts -> Stream.ofNullable(alerts.get(tenant))),

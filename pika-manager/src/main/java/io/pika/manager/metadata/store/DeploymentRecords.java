@@ -1,5 +1,7 @@
 package io.pika.manager.metadata.store;
 
+import io.pika.manager.state.cluster.Webhook;
+import java.util.List;
 import io.pika.core.model.Regions;
 import io.pika.core.settings.HostPort;
 import io.pika.manager.state.cluster.Rollout;
@@ -10,7 +12,7 @@ import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The rollout, the regions and compute classes. They are versioned by the feature level, and omitted if empty or dedicated. */
+/** The rollout, webhooks, regions and compute classes. They are versioned by the feature level, and omitted if empty or dedicated. */
 final class DeploymentRecords {
   private DeploymentRecords() {}
 
@@ -32,6 +34,20 @@ final class DeploymentRecords {
             .map(each -> new Rollout.Rule(each.get("revision").asString(), each.get("percent").asInt(),
                 each.get("region").asString(), each.get("prefix").asString()))
             .toList());
+  }
+
+  static void putWebhooks(ObjectNode json, List<Webhook> webhooks) {
+    webhooks.forEach(
+        each -> json.withArrayProperty("webhooks").addObject().put("name", each.name()).put("url", each.url())
+            .put("format", each.format().name()).put("tenant", each.tenant()).put("secret", each.secret()));
+  }
+
+  static List<Webhook> webhooks(JsonNode json) {
+    return json.path("webhooks").valueStream()
+        .map(each -> new Webhook(each.get("name").asString(), each.get("url").asString(),
+            Webhook.Format.valueOf(each.get("format").asString()), each.get("tenant").asInt(),
+            each.get("secret").asString()))
+        .toList();
   }
 
   static void put(ObjectNode json, Regions regions) {

@@ -84,6 +84,7 @@ final class Records {
         .put("default", cluster.defaultTableMade());
     DeploymentRecords.put(json, cluster.rollout());
     DeploymentRecords.put(json, ComputePolicy.of(cluster.defaultCompute()));
+    DeploymentRecords.putWebhooks(json, cluster.webhooks());
     for (Eras.Era era : cluster.eras().all()) {
       json.withArrayProperty("eras").addArray().add(era.id()).add(era.afterVersion()).add(era.firstTable());
     }
@@ -95,7 +96,8 @@ final class Records {
     List<Eras.Era> eras = json.path("eras").valueStream()
         .map(era -> new Eras.Era(era.get(0).asLong(), era.get(1).asLong(), era.get(2).asInt())).toList();
     return new ClusterRecord(text(json, "id"), json.path("at").asLong(), json.path("default").asBoolean(),
-        new Eras(eras), DeploymentRecords.rollout(json), DeploymentRecords.compute(json).setting());
+        new Eras(eras), DeploymentRecords.rollout(json), DeploymentRecords.compute(json).setting(),
+        DeploymentRecords.webhooks(json));
   }
 
   static Bytes write(ClusterConfig config) {

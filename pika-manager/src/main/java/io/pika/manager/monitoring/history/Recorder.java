@@ -1,5 +1,6 @@
 package io.pika.manager.monitoring.history;
 
+import java.util.function.BiConsumer;
 import io.pika.core.disk.DiskProbe;
 import io.pika.core.journal.Disk;
 import io.pika.core.model.NodeRole;
@@ -61,6 +62,7 @@ public final class Recorder implements AutoCloseable {
   private final AlertBook book = new AlertBook();
   private volatile List<AlertBook.Standing> alerts = List.of();
   private final List<Function<Term, List<Alert>>> alertSources = new CopyOnWriteArrayList<>();
+  private final List<BiConsumer<Term, List<AlertBook.Standing>>> alertListeners = new CopyOnWriteArrayList<>();
   private volatile @Nullable DiskAlerts diskAlerts;
   private @Nullable Term lookedAt;
   private @Nullable Look last;
@@ -77,6 +79,11 @@ public final class Recorder implements AutoCloseable {
   /** Adds a source of alerts, which is asked once a second and must not block. */
   public void watch(Function<Term, List<Alert>> source) {
     alertSources.add(source);
+  }
+
+  /** Gives the listener all alerts once a second, while this manager leads. It must not block. */
+  public void onAlerts(BiConsumer<Term, List<AlertBook.Standing>> listener) {
+    alertListeners.add(listener);
   }
 
   public void watchDisk(DiskProbe probe) {
@@ -147,6 +154,7 @@ public final class Recorder implements AutoCloseable {
     differ(before, after)
         .forEach(each -> occurrences.add(occurrence(each, Occurrence.Kind.ALERT_ENDED), now));
     alerts = after;
+    alertListeners.forEach(listener -> listener.accept(term, alerts()));
   }
 
   /** Those of the first that the second has not; what nodes and jobs have to tell themselves is told once. */

@@ -1,10 +1,11 @@
 package io.pika.manager.state.request;
 
+import io.pika.manager.state.cluster.Webhook;
 import io.pika.core.model.RegionRole;
 import io.pika.core.model.Regions;
 import io.pika.manager.state.cluster.Rollout;
 
-/** Changes to the {@link Rollout}, the {@link Regions} and the object store's identity. All are idempotent. */
+/** Changes to the {@link Rollout}, the {@link Regions}, webhooks and the object store's identity. All are idempotent. */
 public sealed interface DeploymentRequest extends Request {
   record AddRevision(Rollout.Revision revision) implements DeploymentRequest {}
 
@@ -25,6 +26,11 @@ public sealed interface DeploymentRequest extends Request {
 
   /** The cluster's first marker has been written. Changes nothing if one is recorded. */
   record RecordObjectStore(String id) implements DeploymentRequest {}
+
+  /** An existing webhook keeps its secret. */
+  record PutWebhook(Webhook webhook) implements DeploymentRequest {}
+
+  record RemoveWebhook(String name) implements DeploymentRequest {}
 
   record SetRegionRole(RegionRole role) implements DeploymentRequest {}
 

@@ -1,5 +1,6 @@
 package io.pika.manager.state.rules;
 
+import io.pika.manager.state.cluster.Webhook;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.ClusterConfig;
@@ -79,12 +80,23 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
       case Change.TenantGone gone -> NONE;
       case Change.OfAccess about -> of(state, about);
       case Change.JobGone gone -> NONE;
+      case Change.ClusterPut put when !put.cluster().webhooks().equals(state.cluster().webhooks()) ->
+        difference("webhooks", webhookFacts(state.cluster().webhooks()),
+            webhookFacts(put.cluster().webhooks()));
       case Change.ClusterPut put -> put.cluster().rollout().equals(state.cluster().rollout())
           ? defaultCompute(state.cluster().defaultCompute(), put.cluster().defaultCompute())
           : difference("revisions", facts(state.cluster().rollout()), facts(put.cluster().rollout()));
       case Change.ConfigPut put -> difference("cluster", facts(state.config()), facts(put.config()));
       case Change.CountersPut put -> NONE;
     };
+  }
+
+  private static SortedMap<String, String> webhookFacts(List<Webhook> webhooks) {
+    SortedMap<String, String> facts = new TreeMap<>();
+    webhooks.forEach(each -> facts.put("webhook " + each.name(),
+        each.origin() + ", " + word(each.format())
+            + (each.tenant() == Webhook.ALL ? "" : ", tenant " + each.tenant())));
+    return facts;
   }
 
   private static AuditFacts defaultCompute(ComputeClass before, ComputeClass after) {

@@ -1,5 +1,7 @@
 package io.pika.manager.state.rules;
 
+import java.util.Comparator;
+import io.pika.manager.state.cluster.Webhook;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Regions;
@@ -28,6 +30,7 @@ final class DeploymentChanges {
   private static final int MAX_REGIONS = 32;
   private static final int MAX_GATEWAYS = 16;
   private static final int MAX_HOMES = 4096;
+  private static final int MAX_WEBHOOKS = 100;
 
   private final StateView state;
   private final Rollout rollout;
@@ -58,6 +61,10 @@ final class DeploymentChanges {
           ? put(state.config().withObjectStore(first.id()))
           : put(state.config());
       case DeploymentRequest.AcceptObjectStore accepted -> acceptObjectStore(accepted.id());
+      case DeploymentRequest.PutWebhook put -> putWebhook(put.webhook());
+      case DeploymentRequest.RemoveWebhook remove -> state.cluster().webhook(remove.name()).isEmpty()
+          ? notFound("webhook")
+          : putWebhooks(otherWebhooks(remove.name()));
       case DeploymentRequest.SetRegionRole set -> RegionRoles.set(state, set.role());
     };
   }
@@ -71,6 +78,36 @@ final class DeploymentChanges {
   private Decision put(ClusterConfig next) {
     return new Decision.Accepted(
         next.equals(state.config()) ? List.of() : List.of(new Change.ConfigPut(next)), 0);
+  }
+
+  private Decision putWebhook(Webhook wanted) {
+    if (state.config().featureLevel() < FeatureLevel.LARGE_TABLES) {
+      return conflict("upgrade_not_finalized", "webhooks need feature level " + FeatureLevel.LARGE_TABLES,
+          "upgrade every manager and node, then run ./pika upgrade finalize");
+    }
+    if (!NAME.matcher(wanted.name()).matches()) {
+      return invalidName("webhook");
+    }
+    String secret = state.cluster().webhook(wanted.name()).orElse(wanted).secret();
+    return putWebhooks(Stream.concat(otherWebhooks(wanted.name()),
+        Stream.of(new Webhook(wanted.name(), wanted.url(), wanted.format(), wanted.tenant(), secret))));
+  }
+
+  private Stream<Webhook> otherWebhooks(String name) {
+    return state.cluster().webhooks().stream().filter(each -> !each.name().equals(name));
+  }
+
+  private Decision putWebhooks(Stream<Webhook> webhooks) {
+    List<Webhook> next = webhooks.sorted(Comparator.comparing(Webhook::name)).toList();
+    if (next.size() > MAX_WEBHOOKS) {
+      return conflict("too_many", "the limit is " + MAX_WEBHOOKS + " webhooks",
+          "a webhook without a tenant gets the alerts of all tenants, each with its name");
+    }
+    return new Decision.Accepted(
+        next.equals(state.cluster().webhooks())
+            ? List.of()
+            : List.of(new Change.ClusterPut(state.cluster().withWebhooks(next))),
+        0);
   }
 
   private Decision addRevision(Rollout.Revision revision) {

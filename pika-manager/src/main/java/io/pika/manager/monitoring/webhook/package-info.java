@@ -1,0 +1,3 @@
+/** Sends alerts to the operator's webhooks. */
+@org.jspecify.annotations.NullMarked
+package io.pika.manager.monitoring.webhook;
