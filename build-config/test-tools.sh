@@ -66,6 +66,15 @@ install_keycloak() {
   rm -rf "$home.new"
 }
 
+# Debian's redis-py does not retry by default.
+install_redis_py() {
+  local version=8.1.0 home=$root/target/tools/redis-py
+  [ ! -d "$home" ] || return 0
+  say "installing redis-py $version from PyPI into $home"
+  python3 -m pip install --quiet --disable-pip-version-check --target "$home" "redis==$version" >&2 < /dev/null ||
+    say "the tests with redis-py $version are skipped: it could not be installed"
+}
+
 install_for_pods() {
   conda_install kubernetes-client=1.34 "$user_cache/tools-kubernetes" kubectl "the tests on pods"
   conda_install coredns "$user_cache/tools-kubernetes" coredns "the tests on pods"

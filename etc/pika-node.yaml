@@ -51,6 +51,11 @@
 #https-port: 0
 #announce-http-url: ""                           # what connection details show, such as the URL of a reverse proxy
 
+# Sentinel clients (docs/gateway.md), on bind and on tls-bind.
+#sentinel-port: 0
+#sentinel-tls-port: 0
+#sentinel-masters: mymaster
+
 # Relays to and from the gateways of other regions (docs/gateway.md#regions).
 #region-secret-file: ""
 #region-ca-file: ""
@@ -82,6 +87,8 @@
 #revision: ""
 # How long a node waits after SIGTERM for other nodes to take over its work.
 #shutdown-timeout: 20s
+# How long it still accepts clients, so that a load balancer notices its failing readiness check first.
+#shutdown-delay: 0s
 
 # --- Authentication ----------------------------------------------------------------------------------------------
 # yes: tables without a password are not served. no: they are served to local clients only.

@@ -156,8 +156,6 @@ ports:
   {{- end }}
   {{- if eq .role "gateway" }}
   - {name: redis, containerPort: {{ include "pika.clientPort" .root }}}
-# Keeps accepting connections until the Service has stopped sending them.
-lifecycle: {preStop: {exec: {command: [sleep, "5"]}}}
   {{- end }}
 readinessProbe:
   exec:

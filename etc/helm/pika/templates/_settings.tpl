@@ -142,6 +142,8 @@ admin-token-file: /secrets/cluster/metrics-token
 {{- include "pika.settings.objects" . }}
 {{- end }}
 {{- if eq .role "gateway" }}
+# Keeps accepting connections until the Service has stopped sending them.
+shutdown-delay: 5s
 {{- include "pika.settings.clients" . }}
 {{- end }}
 {{- end }}

@@ -37,10 +37,10 @@ public final class StandaloneSettings {
   private static final Pattern FIXED = Pattern
       .compile("dir|port|object-store|name|roles|manager|manager-.*|peer-.*|(service|raft|admin|rpc)-port"
           + "|cluster-.*|compute-ticket-file|master-key-file|store|etcd-.*|provisioner.*|kubernetes-.*|.*-gateways|gateway-.*|default-table|min-nodes"
-          + "|default-compute|(max-)?pool-size|max-compute-nodes|wal-mode|wal-allow-same-machine|promote-.*|demote-after|revision|repl-.*|fsync|acks-timeout");
+          + "|default-compute|(max-)?pool-size|max-compute-nodes|wal-mode|wal-allow-same-machine|promote-.*|demote-after|revision|repl-.*|fsync|acks-timeout|shutdown-delay");
   /** Only the node that has the clients gets these. */
   private static final Pattern OF_GATEWAY = Pattern
-      .compile("bind|tls-.*|https?-port|advertise-host|announce-.*|region-.*");
+      .compile("bind|tls-.*|https?-port|advertise-host|announce-.*|region-.*|sentinel-.*");
 
   public static final SettingsSpec SPEC = new SettingsSpec("pika-standalone", rows(), Map.of());
 

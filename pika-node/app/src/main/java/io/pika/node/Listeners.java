@@ -23,7 +23,8 @@ import java.util.List;
  */
 record Listeners(List<InetSocketAddress> clients, List<InetSocketAddress> encrypted,
     List<InetSocketAddress> http,
-    List<InetSocketAddress> https, InetSocketAddress peers,
+    List<InetSocketAddress> https, List<InetSocketAddress> sentinel, List<InetSocketAddress> sentinelTls,
+    InetSocketAddress peers,
     InetSocketAddress admin) {
   static Listeners of(Settings settings) throws StartException {
     List<InetAddress> clientHosts = clientHosts(settings, NodeSettings.BIND);
@@ -33,6 +34,9 @@ record Listeners(List<InetSocketAddress> clients, List<InetSocketAddress> encryp
     refuseUnlessSafe(NodeSettings.PEER_BIND, peerHost, isGiven(settings, credential), credential.name());
     refuseUnlessSafe(NodeSettings.ADMIN_BIND, adminHost, isGiven(settings, NodeSettings.ADMIN_TOKEN_FILE),
         "admin-token-file");
+    if (settings.get(NodeSettings.SENTINEL_TLS_PORT) != 0 && settings.get(NodeSettings.TLS_PORT) == 0) {
+      throw new StartException(ExitCode.USAGE, "sentinel-tls-port needs tls-port, to which it sends clients");
+    }
     int clientPort = settings.get(NodeSettings.PORT);
     List<InetSocketAddress> clients = new ArrayList<>();
     for (InetAddress host : clientHosts) {
@@ -42,6 +46,8 @@ record Listeners(List<InetSocketAddress> clients, List<InetSocketAddress> encryp
     return new Listeners(clients, encrypted(settings, NodeSettings.TLS_PORT, clientHosts),
         optional(settings, NodeSettings.HTTP_PORT, clientHosts),
         encrypted(settings, NodeSettings.HTTPS_PORT, clientHosts),
+        optional(settings, NodeSettings.SENTINEL_PORT, clientHosts),
+        encrypted(settings, NodeSettings.SENTINEL_TLS_PORT, clientHosts),
         free(NodeSettings.PEER_PORT, peerHost, settings.get(NodeSettings.PEER_PORT)),
         free(NodeSettings.ADMIN_PORT, adminHost, settings.get(NodeSettings.ADMIN_PORT)));
   }

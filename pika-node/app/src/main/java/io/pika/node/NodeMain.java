@@ -1,5 +1,7 @@
 package io.pika.node;
 
+import io.pika.node.server.sentinel.SentinelServer;
+import io.pika.core.settings.Setting;
 import io.netty.handler.ssl.SslContext;
 import io.pika.core.disk.DiskProbe;
 import io.pika.core.disk.LogOutput;
@@ -77,7 +79,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -236,15 +237,15 @@ public final class NodeMain implements AutoCloseable {
     Supplier<PeerPool> newPeerPool = () -> new PeerPool(self, topology, secret, PeerOptions.DEFAULTS,
         node.transport, timer, random);
     PeerPool peers = closing(newPeerPool.get());
-    NodeServer server = new NodeServer(
-        new ServerParts(self, settings, topology, served, engine,
-            node.transport, peers, timer, clock, System::nanoTime, random, control.attachments(),
-            control.activation(), settings.get(NodeSettings.WAKE_TIMEOUT),
-            control.activation(), control.barrier()));
+    ServerParts parts = new ServerParts(self, settings, topology, served, engine, node.transport, peers,
+        timer, clock, System::nanoTime, random, control.attachments(), control.activation(),
+        settings.get(NodeSettings.WAKE_TIMEOUT), control.activation(), control.barrier());
+    NodeServer server = new NodeServer(parts);
+    SentinelServer sentinel = new SentinelServer(parts, node.admin::isReady);
     PeerService peerService = server.peerService(control.backing());
     PeerServer peerServer = closing(
         new PeerServer(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random,
-            node.roles.throttled(peerService, server, topology, engine, control, timer),
+            node.roles.throttled(sentinel.around(peerService), server, topology, engine, control, timer),
             raftNetwork.acceptor(data == null ? RefusedStream::new : data.replication)));
     peerServer.serveCompute(
         new ComputePeers(peerService, new Relay(topology, peers), server.crossTableRelay(), topology, timer,
@@ -254,10 +255,8 @@ public final class NodeMain implements AutoCloseable {
     closing(server);
     node.facts.serving(server);
 
-    listen(NodeSettings.PEER_PORT.name(), node.listeners.peers(), peerServer::start);
-    if (!(node.roles.isCompute() && colocation.rpc().isInProcess())) {
-      listenForClients(node.listeners, server, node.certificates.clients(), node.admin::isReady);
-    }
+    listen(NodeSettings.PEER_PORT, List.of(node.listeners.peers()), peerServer::start);
+    listenForClients(node, server, closing(sentinel));
     closing(new BackgroundThreads(() -> topology.isShared(self))).start();
     server.start();
     if (data != null) {
@@ -280,7 +279,7 @@ public final class NodeMain implements AutoCloseable {
         node.roles.metrics());
     LOG.info("node {} serves clients on {}, peers on {}, metrics on {}", self, node.listeners.clients(),
         node.listeners.peers(), node.listeners.admin());
-    return shutdown(node, data, peerServer);
+    return shutdown(node, data, server, peerServer);
   }
 
   private void startRoles(Joined node, Roles.Node parts)
@@ -295,11 +294,13 @@ public final class NodeMain implements AutoCloseable {
         : node.secrets.forPeers(identity.clusterId());
   }
 
-  private static GracefulShutdown shutdown(Joined node, @Nullable DataPlane data, PeerServer peerServer) {
+  private static GracefulShutdown shutdown(Joined node, @Nullable DataPlane data, NodeServer server,
+      PeerServer peerServer) {
     Store store = node.local.store;
     return new GracefulShutdown(node.control.lifecycle(), node.roles, peerServer.stats(),
         () -> store == null ? 0 : store.snapshots().count(),
         () -> data != null && data.raft.transferLeaderships(),
+        server.clientDrain(), node.settings.get(NodeSettings.SHUTDOWN_DELAY),
         node.settings.get(NodeSettings.SHUTDOWN_TIMEOUT));
   }
 
@@ -396,21 +397,22 @@ public final class NodeMain implements AutoCloseable {
     };
   }
 
-  private static void listenForClients(Listeners listeners, NodeServer server, @Nullable ClientTls tls,
-      BooleanSupplier isReady)
+  private void listenForClients(Joined node, NodeServer server, SentinelServer sentinel)
       throws StartException, InterruptedException {
-    for (InetSocketAddress address : listeners.clients()) {
-      listen(NodeSettings.PORT.name(), address, server::listen);
+    node.roles.metrics().add(sentinel);
+    if (node.roles.isCompute() && colocation.rpc().isInProcess()) {
+      return;
     }
-    for (InetSocketAddress address : listeners.encrypted()) {
-      listen(NodeSettings.TLS_PORT.name(), address, each -> server.listen(each, tls));
-    }
-    for (InetSocketAddress address : listeners.http()) {
-      listen(NodeSettings.HTTP_PORT.name(), address, each -> server.listenForHttp(each, null, isReady));
-    }
-    for (InetSocketAddress address : listeners.https()) {
-      listen(NodeSettings.HTTPS_PORT.name(), address, each -> server.listenForHttp(each, tls, isReady));
-    }
+    Listeners listeners = node.listeners;
+    ClientTls tls = node.certificates.clients();
+    listen(NodeSettings.PORT, listeners.clients(), server::listen);
+    listen(NodeSettings.TLS_PORT, listeners.encrypted(), each -> server.listen(each, tls));
+    listen(NodeSettings.HTTP_PORT, listeners.http(),
+        each -> server.listenForHttp(each, null, node.admin::isReady));
+    listen(NodeSettings.HTTPS_PORT, listeners.https(),
+        each -> server.listenForHttp(each, tls, node.admin::isReady));
+    listen(NodeSettings.SENTINEL_PORT, listeners.sentinel(), each -> sentinel.listen(each, null));
+    listen(NodeSettings.SENTINEL_TLS_PORT, listeners.sentinelTls(), each -> sentinel.listen(each, tls));
   }
 
   /** On a thread of its own: connecting takes as long as opening the store does, and waits mostly. */
@@ -517,12 +519,14 @@ public final class NodeMain implements AutoCloseable {
     InetSocketAddress on(InetSocketAddress address) throws IOException, InterruptedException;
   }
 
-  private static void listen(String setting, InetSocketAddress address, Listen listen)
+  private static void listen(Setting<Integer> port, List<InetSocketAddress> addresses, Listen listen)
       throws StartException, InterruptedException {
-    try {
-      listen.on(address);
-    } catch (IOException taken) {
-      throw cannotListen(setting, address, taken);
+    for (InetSocketAddress address : addresses) {
+      try {
+        listen.on(address);
+      } catch (IOException taken) {
+        throw cannotListen(port.name(), address, taken);
+      }
     }
   }
 

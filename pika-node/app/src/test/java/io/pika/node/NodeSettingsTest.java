@@ -25,6 +25,9 @@ class NodeSettingsTest {
       tls-bind:
       http-port: 0
       https-port: 0
+      sentinel-port: 0
+      sentinel-tls-port: 0
+      sentinel-masters: mymaster
       tenant-domain:
       proxy-protocol-from:
       region-secret-file:
@@ -101,6 +104,7 @@ class NodeSettingsTest {
       host-units: 0
       compute-rehearsal: 10s
       shutdown-timeout: 20s
+      shutdown-delay: 0
       memory: 1536mb
       notify-keyspace-events:
       lua-time-limit: 5000

@@ -90,6 +90,7 @@ import static io.pika.proxy.protocol.Service.OTHER_SERVER;
 import static io.pika.proxy.protocol.Service.OVER_TABLE;
 import static io.pika.proxy.protocol.Service.PROCESS;
 import static io.pika.proxy.protocol.Service.REPLICATION;
+import static io.pika.proxy.protocol.Service.SENTINEL_PORT;
 import static io.pika.proxy.protocol.Service.SAVING;
 import static io.pika.proxy.protocol.Service.SLOTS;
 import static io.pika.proxy.protocol.Service.SPLIT;
@@ -159,7 +160,7 @@ public enum Command {
   CLUSTER(ON_SESSION, CLUSTERS, -2, is(LEADS)),
   READONLY(ON_SESSION, CLUSTER_CONNECTIONS, 1, is(LOADING, STALE, FAST)),
   READWRITE(ON_SESSION, CLUSTER_CONNECTIONS, 1, is(LOADING, STALE, FAST)),
-  SENTINEL(REPLICATION, SENTINELS, -2, is(ADMIN, LEADS)),
+  SENTINEL(SENTINEL_PORT, SENTINELS, -2, is(ADMIN, LEADS)),
 
   // Keys of any type
   COPY(IN_SLOT, GENERIC, -3, is(WRITES, DENYOOM), at(1, RO_ACCESS), at(2, OW_UPDATE)),

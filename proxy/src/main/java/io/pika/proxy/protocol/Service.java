@@ -17,6 +17,7 @@ enum Service {
   OTHER_SERVER(KEY, "only the manager moves keys between nodes"),
   CLUSTER_CLIENT(SESSION, "the manager controls the cluster, and nodes forward commands"),
   REPLICATION(SESSION, "the manager controls replication"),
+  SENTINEL_PORT(SESSION, "Sentinel clients connect to a gateway's sentinel-port"),
   SAVING(SESSION, "writes are persisted automatically"),
   USERS(SESSION, "users and passwords belong to tables and are kept by the manager"),
   MODULES(SESSION, "modules cannot be loaded; JSON, Bloom filters and search are built in"),

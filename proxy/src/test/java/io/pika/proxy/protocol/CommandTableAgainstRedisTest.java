@@ -52,7 +52,9 @@ class CommandTableAgainstRedisTest {
     assertThat(rows).containsAll(names);
     List<String> pika = Stream.concat(Stream.of(Command.values())
         .filter(row -> row.spec().group() == Group.PIKA || NOT_IN_A_PLAIN_SERVER.contains(row))
-        .map(Command::redisName), Stream.of(SubCommand.ACL_RESTTOKEN.redisName())).toList();
+        .map(Command::redisName),
+        Stream.of(SubCommand.ACL_RESTTOKEN.redisName(), SubCommand.CLIENT_MAINT_NOTIFICATIONS.redisName()))
+        .toList();
     Set<String> ours = new TreeSet<>(rows);
     names.forEach(ours::remove);
     assertThat(names).doesNotContainAnyElementsOf(newerRows());
@@ -135,7 +137,9 @@ class CommandTableAgainstRedisTest {
     return Stream.concat(
         Stream.of(Command.values()).map(Command::spec)
             .filter(spec -> spec.group() == Group.PIKA || spec.group() == Group.SENTINELS),
-        Stream.concat(Command.SENTINEL.subCommands().stream(), Stream.of(SubCommand.ACL_RESTTOKEN))
+        Stream
+            .concat(Command.SENTINEL.subCommands().stream(),
+                Stream.of(SubCommand.ACL_RESTTOKEN, SubCommand.CLIENT_MAINT_NOTIFICATIONS))
             .map(SubCommand::spec))
         .map(CommandSpec::redisName).toList();
   }
@@ -145,7 +149,7 @@ class CommandTableAgainstRedisTest {
         .filter(row -> !NOT_IN_A_PLAIN_SERVER.contains(row))
         .flatMap(
             row -> Stream.concat(Stream.of(row.spec()), row.subCommands().stream().map(SubCommand::spec)))
-        .filter(row -> !CommandDocs.of(row).isAfterRedis70() && !row.equals(SubCommand.ACL_RESTTOKEN.spec()))
+        .filter(row -> !CommandDocs.of(row).isAfterRedis70() && row.group() != Group.PIKA)
         .toList();
   }
 

@@ -65,13 +65,13 @@ class ScriptClientsIT {
     assumeThat(Integer.parseInt(version.output().replaceFirst("(?s)^v(\\d+)\\..*", "$1")))
         .as("ioredis needs Node.js %d or newer, %s is installed", OLDEST_NODE_JS, version.output().strip())
         .isGreaterThanOrEqualTo(OLDEST_NODE_JS);
-    Path installed = installIoredis();
+    Path installed = installIoredis(INSTALLED);
     everyFamilyWorks(cluster, List.of("node", installed.resolve("families.js").toString()));
   }
 
   /** Modules are looked up beside the program, so it goes where they are. */
-  private static Path installIoredis() throws IOException {
-    Path directory = Files.createDirectories(INSTALLED.resolve("ioredis"));
+  static Path installIoredis(Path parent) throws IOException {
+    Path directory = Files.createDirectories(parent.resolve("ioredis"));
     try (Stream<Path> files = Files.list(SCRIPTS.resolve("ioredis"))) {
       for (Path file : files.toList()) {
         Files.copy(file, directory.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);

@@ -38,6 +38,7 @@ class NodeLayersTest {
       server.spi server.stats server.session server.socket
       server.auth server.local
       server.connection server.replica
+      server.drain server.sentinel
       server.handler server.http
       server.peer server.routing
       server
@@ -63,7 +64,8 @@ class NodeLayersTest {
     assertNoDependency((from, to) -> isIn(to, "server") && !isIn(from, "server")
         && !from.getPackageName().equals("io.pika.node"));
     assertApi("server", "server.NodeServer", "server.spi", "server.admin", "server.connection.ClientTls",
-        "server.stats.NodeVersion", "server.stats.ProcessMemory");
+        "server.drain.ClientDrain", "server.sentinel.SentinelServer", "server.stats.NodeVersion",
+        "server.stats.ProcessMemory");
   }
 
   @Test

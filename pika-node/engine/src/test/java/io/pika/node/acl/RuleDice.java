@@ -46,7 +46,7 @@ final class RuleDice {
       .toList();
   private final List<SubCommand> subCommands = Arrays.stream(SubCommand.values())
       .filter(sub -> commands.contains(sub.command()) && sub.spec().group() != Group.SENTINELS
-          && sub != SubCommand.ACL_RESTTOKEN && !CommandDocs.of(sub.spec()).isAfterRedis70())
+          && sub.spec().group() != Group.PIKA && !CommandDocs.of(sub.spec()).isAfterRedis70())
       .toList();
 
   RuleDice(Random random) {

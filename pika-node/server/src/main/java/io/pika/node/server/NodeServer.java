@@ -1,8 +1,8 @@
 package io.pika.node.server;
 
+import io.pika.node.server.drain.ClientDrain;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.netty.channel.Channel;
-import io.pika.core.bytes.Bytes;
 import io.pika.core.memory.TenantMemory;
 import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
@@ -103,8 +103,6 @@ import io.pika.node.server.stats.SlowLog;
 import io.pika.node.server.stats.Statistics;
 import io.pika.node.server.stats.StatsBatch;
 import io.pika.node.settings.NodeSettings;
-import io.pika.node.store.api.KeyEvent;
-import io.pika.node.store.api.Notification;
 import io.pika.proxy.activation.Activator;
 import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.protocol.Command;
@@ -280,7 +278,7 @@ public final class NodeServer implements AutoCloseable {
   private void attach(SlotExecutor executor) {
     jobs.handlers().aroundReads(CountedReads.in(executor.store()));
     executor.store().followFeatureLevel(() -> parts.topology().config().featureLevel());
-    executor.listen(this::tell);
+    executor.listen(new Notifications(keyEvents, pubSub)::tell);
     executor.chargeTo(memory);
     Evictor evictor = new Evictor(executor, parts.clock(), parts.databases()::storedBytesOf);
     evictors.add(evictor);
@@ -552,17 +550,8 @@ public final class NodeServer implements AutoCloseable {
     return new NodeDiagnostics(slowLog, parts.engine(), ports.console::run);
   }
 
-  private void tell(Notification announcement) {
-    switch (announcement) {
-      case KeyEvent event -> keyEvents.happened(event);
-      case Notification.Published(int table, int _, boolean toShard, Bytes channel, Bytes content) -> {
-        if (toShard) {
-          pubSub.tellShard(table, channel, content.array());
-        } else {
-          pubSub.tell(table, channel, content.array());
-        }
-      }
-    }
+  public ClientDrain clientDrain() {
+    return new ClientDrain(ports.server, connections, parts.nanoTime());
   }
 
   public PubSub pubSub() {

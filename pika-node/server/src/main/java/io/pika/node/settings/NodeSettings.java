@@ -39,6 +39,15 @@ public final class NodeSettings {
   public static final Setting<Integer> HTTPS_PORT = Setting.integer("https-port", 0,
       "Port of the HTTP API over TLS, on tls-bind and with tls-cert-file; 0 disables it.")
       .between("0", "65535").since("0.3");
+  public static final Setting<Integer> SENTINEL_PORT = Setting.integer("sentinel-port", 0,
+      "Port for Sentinel clients, on bind; usually 26379. 0 disables it.").between("0", "65535").since("0.4");
+  public static final Setting<Integer> SENTINEL_TLS_PORT = Setting.integer("sentinel-tls-port", 0,
+      "The same over TLS, on tls-bind. It sends clients to tls-port.").between("0", "65535").since("0.4");
+  public static final Setting<String> SENTINEL_MASTERS = Setting.string("sentinel-masters", "mymaster",
+      "The master names that Sentinel clients ask for, the same on all gateways. Anybody who can connect may list them.")
+      .check(names -> names.matches("[\\w.-]{1,64}(, *[\\w.-]{1,64}){0,99}"),
+          "up to 100 names, separated by commas")
+      .since("0.4");
   public static final Setting<String> TENANT_DOMAIN = Setting.string("tenant-domain", "",
       "Domain of tenant endpoints: with example.com, the TLS server name acme.example.com selects tenant acme.")
       .check(domain -> domain.matches("([A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)*)?"),
@@ -274,6 +283,9 @@ public final class NodeSettings {
   public static final Setting<Duration> SHUTDOWN_TIMEOUT = Setting.duration("shutdown-timeout", "20s",
       "How long a node waits after SIGTERM for other nodes to take over its work. Slots that it still leads then fail over.")
       .between("100ms", "1h").since("0.2");
+  public static final Setting<Duration> SHUTDOWN_DELAY = Setting.duration("shutdown-delay", "0s",
+      "How long a node still accepts clients after SIGTERM, while its readiness check fails. Set it to the time that a load balancer needs to notice.")
+      .between("0s", "1h").since("0.4");
   public static final Setting<Long> MEMORY = NodeMemory.SETTING;
 
   public static final Setting<String> NOTIFY_KEYSPACE_EVENTS = Setting.string("notify-keyspace-events", "",
@@ -301,7 +313,8 @@ public final class NodeSettings {
       "Log as plain text, or as one JSON object per line.");
 
   public static final SettingsSpec SPEC = SettingsSpec.of("pika-node", DIR, NAME, ROLES, BIND, PORT, TLS_PORT,
-      TLS_BIND, HTTP_PORT, HTTPS_PORT, TENANT_DOMAIN, PROXY_PROTOCOL_FROM, REGION_SECRET_FILE, REGION_CA_FILE,
+      TLS_BIND, HTTP_PORT, HTTPS_PORT, SENTINEL_PORT, SENTINEL_TLS_PORT, SENTINEL_MASTERS, TENANT_DOMAIN,
+      PROXY_PROTOCOL_FROM, REGION_SECRET_FILE, REGION_CA_FILE,
       TLS_CERT_FILE, TLS_KEY_FILE, PEER_BIND, PEER_PORT, SERVICE_PORT, RAFT_PORT,
       ADMIN_BIND, ADMIN_PORT, ADVERTISE_HOST, ANNOUNCE_HOST, ANNOUNCE_PORT, ANNOUNCE_TLS_PORT,
       ANNOUNCE_HTTP_URL, ZONE,
@@ -324,7 +337,7 @@ public final class NodeSettings {
       HISTORY_ALLOWANCE,
       STORAGE_CACHE, CACHE_DIRECTORY_STORE, COMPUTE_CACHE, VECTOR_CACHE, WAL_TABLE_LIMIT, WAKE_TIMEOUT,
       METERING, THROTTLE_MAX_DELAY, UNIT_MILLICORES, UNIT_CACHE, HOST_UNITS, COMPUTE_REHEARSAL,
-      SHUTDOWN_TIMEOUT, MEMORY,
+      SHUTDOWN_TIMEOUT, SHUTDOWN_DELAY, MEMORY,
       NOTIFY_KEYSPACE_EVENTS,
       LUA_TIME_LIMIT, LUA_MEMORY_LIMIT, SLOWLOG_LOG_SLOWER_THAN,
       SLOWLOG_MAX_LEN, LOGLEVEL, LOG_FORMAT);

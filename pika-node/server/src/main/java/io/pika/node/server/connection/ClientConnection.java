@@ -1,5 +1,6 @@
 package io.pika.node.server.connection;
 
+import java.util.function.Predicate;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -469,10 +470,10 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     ClientTls.closeNow(channel);
   }
 
-  /** Answers what is under way, then closes. Any thread. */
-  public void finish() {
+  /** Answers what is under way, then closes, if the session then meets the condition. Any thread. */
+  public void finishIf(Predicate<Session> condition) {
     channel.eventLoop().execute(() -> {
-      if (!ending) {
+      if (!ending && condition.test(session)) {
         unblock(BlockedClient.End.AS_TIMEOUT);
         replies.beginTurn();
         end();

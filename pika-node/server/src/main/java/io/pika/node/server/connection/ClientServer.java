@@ -168,12 +168,17 @@ public final class ClientServer {
     }
   }
 
-  /** Returns when no client is connected, or after the time; then the rest is cut. */
-  public void stop(Duration patience) throws InterruptedException {
-    stopped = true;
+  public void stopListening() throws InterruptedException {
     for (Channel listener : listeners) {
       listener.close().await(1, TimeUnit.SECONDS);
     }
+    listeners.clear();
+  }
+
+  /** Returns when no client is connected, or after the time; then the rest is cut. */
+  public void stop(Duration patience) throws InterruptedException {
+    stopped = true;
+    stopListening();
     for (ClientConnection each : context.connections().all()) {
       Translator translator = each.channel().pipeline().get(Translator.class);
       if (translator != null) {
@@ -181,7 +186,7 @@ public final class ClientServer {
       } else if (Splice.isJoined(each.channel())) {
         each.cut();
       } else {
-        each.finish();
+        each.finishIf(_ -> true);
       }
     }
     long end = context.nanoTime().getAsLong() + patience.toNanos();

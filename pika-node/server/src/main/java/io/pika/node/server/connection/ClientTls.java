@@ -28,7 +28,7 @@ public final class ClientTls {
   }
 
   /** The consumer is told how much is held of records that have not come whole. */
-  void add(Channel channel, LongConsumer heldBytes) {
+  public void add(Channel channel, LongConsumer heldBytes) {
     channel.pipeline().addLast(new CountedHandler(context.newEngine(channel.alloc()), heldBytes));
   }
 

@@ -1,5 +1,6 @@
 package io.pika.node.server.handler;
 
+import io.pika.node.server.drain.ClientDrain;
 import io.pika.core.bytes.Bytes;
 import io.pika.node.notification.pubsub.ChannelKind;
 import io.pika.node.notification.tracking.TrackingOptions;
@@ -84,6 +85,7 @@ public final class ClientCommands {
         yield Reply.OK;
       }
       case CLIENT_REPLY -> reply(session, args);
+      case CLIENT_MAINT_NOTIFICATIONS -> maintenanceNotifications(connection, request, args);
       case CLIENT_NO_EVICT -> onOrOff(args);
       case CLIENT_UNBLOCK -> unblock(connection, args);
       case CLIENT_SETINFO -> setInfo(session, args);
@@ -119,6 +121,20 @@ public final class ClientCommands {
       }
     }
     return Reply.ZERO;
+  }
+
+  /** The push names no endpoint, whichever type is asked for: clients reconnect to the address that they know. */
+  private static Reply maintenanceNotifications(ClientConnection connection, Request request, Args args) {
+    Reply reply = onOrOff(args);
+    if (args.hasNext() && (args.remaining() != 2 || !args.takeUpper().equals("MOVING-ENDPOINT-TYPE"))) {
+      return Reply.SYNTAX_ERROR;
+    }
+    boolean on = request.argIs(2, "ON");
+    if (on && connection.session().protocol() != 3) {
+      return Reply.error("ERR maintenance notifications need RESP3");
+    }
+    ClientDrain.setNotified(connection, on);
+    return reply;
   }
 
   private static long redirect(@Nullable TrackedConnection tracked) {
@@ -293,7 +309,7 @@ public final class ClientCommands {
       }
       killed++;
       if (each == killer) {
-        each.finish();
+        each.finishIf(_ -> true);
       } else {
         each.cut();
       }

@@ -93,6 +93,8 @@ final class HelpTexts {
           Unblock the specified blocked client.
       SETINFO (LIB-NAME|LIB-VER) <value>
           Record the client library's name or version for CLIENT LIST.
+      MAINT_NOTIFICATIONS (ON|OFF) [MOVING-ENDPOINT-TYPE <type>]
+          Send a MOVING push before this gateway stops.
       NO-TOUCH (ON|OFF)
           Accepted for compatibility: access times of keys are not recorded.
       TRACKING (ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> ...] [OPTIN] [OPTOUT] [NOLOOP]

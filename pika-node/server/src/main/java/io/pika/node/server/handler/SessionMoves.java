@@ -107,7 +107,7 @@ public final class SessionMoves {
   private Reply.Err disconnect(ClientConnection connection, Reply.Err error) {
     overQuota.increment();
     connection.session().lock();
-    connection.finish();
+    connection.finishIf(_ -> true);
     return error;
   }
 

@@ -96,7 +96,8 @@ public final class SyncCommands implements AutoCloseable {
       throw new RefusalException(RouteErrors.DROPPED);
     }
     reply.complete(
-        new Reply.InPieces(exports.start(table, options.content, options.fieldTtls, connection::finish)));
+        new Reply.InPieces(
+            exports.start(table, options.content, options.fieldTtls, () -> connection.finishIf(_ -> true))));
   }
 
   /** Adds the leader's part of an export to the commands over ranges. */
