@@ -70,7 +70,8 @@ class MemoryLoanTest implements MemoryLoan.Lender {
             64, Duration.ofHours(1), Duration.ofSeconds(30), 64 * MIB),
         Clock.systemUTC());
     loan = new MemoryLoan(store, SHARES, this);
-    slot = new SlotRowCache(store.slots().rowCache(), SlotBloomFilter.unknown(new SlotBloomFilter.Room(0)));
+    slot = new SlotRowCache(store.slots().rowCache(), 1,
+        SlotBloomFilter.unknown(new SlotBloomFilter.Room(0)));
   }
 
   @AfterEach

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,14 +49,16 @@ public final class RowCache implements AutoCloseable {
   /**
    * @param ownBytes the bound; if it is too small for anything, nothing is kept
    * @param mostLentBytes so much more may be lent to it; at first nothing is
+   * @param isOpen by table id: whether its entries may still be used. Must not block
    */
-  public RowCache(long ownBytes, long mostLentBytes) {
+  public RowCache(long ownBytes, long mostLentBytes, IntPredicate isOpen) {
     this.ownBytes = ownBytes;
     this.mostLentBytes = mostLentBytes;
     int parts = Math.clamp(Long.highestOneBit(2 * ownBytes / SEGMENT_BYTES), 1, MOST_SEGMENTS);
     segments = new RowCacheSegment[parts];
     Arrays.setAll(segments,
-        _ -> new RowCacheSegment(looseReads, ownBytes / parts, (ownBytes + mostLentBytes) / parts));
+        _ -> new RowCacheSegment(looseReads, new RowCacheShares(isOpen), ownBytes / parts,
+            (ownBytes + mostLentBytes) / parts));
   }
 
   /**
@@ -91,8 +94,8 @@ public final class RowCache implements AutoCloseable {
   }
 
   /** Under a name of its own, so that it finds nothing that went in before. */
-  long newLife() {
-    return lives.incrementAndGet();
+  long newLife(int table) {
+    return RowCacheShares.life(table, lives.incrementAndGet());
   }
 
   /**

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>When there is no room, values that nobody has read go first: of those only what comes before {@link Layout#HEAD_BYTES} stays. That is enough for
  * who writes over them, which else would mean to read each from the disk before.
  *
+ * <p>{@link RowCacheShares} exempts the entries of small tables from all this.
+ *
  * <p>Who looks up or changes entries holds its lock.
  *
  * <pre>
@@ -77,10 +79,10 @@ public final class RowCacheSegment implements AutoCloseable {
   private final RowCacheRing small;
   private final RowCacheRing main;
   private final RowCacheIndex index;
+  private final RowCacheShares shares;
   private GhostQueue ghosts;
   private long boundBytes;
 
-  private long usedBytes;
   private long hits;
   private long misses;
   private long evictions;
@@ -89,7 +91,8 @@ public final class RowCacheSegment implements AutoCloseable {
   private volatile boolean isStuck;
 
   /** It may take the least, until it gets another {@link #bound}. */
-  RowCacheSegment(ReclamationGuard looseReads, long leastBytes, long mostBytes) {
+  RowCacheSegment(ReclamationGuard looseReads, RowCacheShares shares, long leastBytes, long mostBytes) {
+    this.shares = shares;
     long wanted = Math.min(leastForRings(mostBytes) / CHUNKS, leastForRings(leastBytes) / FEW_CHUNKS);
     int bits = Math.clamp(63 - Long.numberOfLeadingZeros(Math.max(1, wanted)), LEAST_CHUNK_BITS,
         MOST_CHUNK_BITS);
@@ -272,7 +275,8 @@ public final class RowCacheSegment implements AutoCloseable {
     }
     long at = find(moment.life(), hash, key);
     int whole = value == null ? NO_VALUE : Math.min(LENGTH_MASK, value.length) | (read ? READ : 0);
-    boolean cut = !read && (at < 0 ? !hasRoom(sizeOf(key, whole)) : isCut(at));
+    boolean cut = !read && (at < 0 ? !hasRoom(sizeOf(key, whole)) : isCut(at))
+        && !shares.isProtected(moment.life());
     int length = cut && whole > Layout.HEAD_BYTES ? Layout.HEAD_BYTES | CUT : whole;
     int size = sizeOf(key, length);
     boolean proven = false;
@@ -328,7 +332,7 @@ public final class RowCacheSegment implements AutoCloseable {
     chunk.putLong(offset + LIFE_AT, life);
     chunk.put(offset + HEADER_BYTES, key);
     index.add(hash, at);
-    usedBytes += size;
+    shares.add(life, size);
     return at;
   }
 
@@ -403,7 +407,7 @@ public final class RowCacheSegment implements AutoCloseable {
   private void remove(long at, int hash) {
     index.remove(hash, at);
     int size = sizeAt(at);
-    usedBytes -= size;
+    shares.remove(lifeAt(at), size);
     chunk(at).putInt(offset(at), DEAD | size);
   }
 
@@ -439,7 +443,7 @@ public final class RowCacheSegment implements AutoCloseable {
     int size = size(shape);
     if (shape >= 0) {
       int hash = chunk(at).getInt(offset(at) + HASH_AT);
-      if ((shape & MOST_USED) > 0 || hasRoom(size)) {
+      if ((shape & MOST_USED) > 0 || hasRoom(size) || shares.keep(lifeAt(at), size)) {
         makeRoom(main, size);
         move(at, hash, shape & ~MOST_USED);
       } else {
@@ -464,6 +468,10 @@ public final class RowCacheSegment implements AutoCloseable {
       return 0;
     }
     int hash = chunk(at).getInt(offset(at) + HASH_AT);
+    if (main.fits(size) && shares.keep(lifeAt(at), size)) {
+      move(at, hash, shape);
+      return 0;
+    }
     if (!mayGoRound || (shape & MOST_USED) == 0 || !main.fits(size)) {
       evict(at, hash);
       return 0;
@@ -492,7 +500,7 @@ public final class RowCacheSegment implements AutoCloseable {
     }
     chunk.putInt(offset(at) + LENGTH_AT, Layout.HEAD_BYTES | CUT);
     int size = aligned(HEADER_BYTES + keyLength(shape) + Layout.HEAD_BYTES);
-    usedBytes -= size(shape) - size;
+    shares.remove(lifeAt(at), size(shape) - size);
     return size >> 3 << 16 | shape & (1 << 16) - 1;
   }
 
@@ -506,6 +514,10 @@ public final class RowCacheSegment implements AutoCloseable {
 
   private int shapeAt(long at) {
     return chunk(at).getInt(offset(at));
+  }
+
+  private long lifeAt(long at) {
+    return chunk(at).getLong(offset(at) + LIFE_AT);
   }
 
   private int sizeAt(long at) {
@@ -533,7 +545,7 @@ public final class RowCacheSegment implements AutoCloseable {
       return new RowCacheStats(hits, misses, 0, evictions, 0, 0);
     }
     try {
-      return new RowCacheStats(hits, misses, index.count(), evictions, usedBytes,
+      return new RowCacheStats(hits, misses, index.count(), evictions, shares.totalBytes(),
           chunks.reservedBytes() + index.bytes() + ghosts.bytes());
     } finally {
       unlock();

@@ -47,16 +47,18 @@ public final class SlotRowCache {
   private static final long NO_LIFE = 0;
 
   private final RowCache tier;
+  private final int table;
   private final SlotBloomFilter stored;
   private Moment now;
   /** By where they begin, inclusive; they neither overlap nor touch. */
   private @Nullable TreeMap<byte[], Deleted> deleted;
 
   /** @param stored what RocksDB may have of the slot */
-  public SlotRowCache(RowCache tier, SlotBloomFilter stored) {
+  public SlotRowCache(RowCache tier, int table, SlotBloomFilter stored) {
+    this.table = table;
     this.tier = tier;
     this.stored = stored;
-    this.now = new Moment(tier.newLife(), 0);
+    this.now = new Moment(tier.newLife(table), 0);
   }
 
   public long life() {
@@ -183,7 +185,7 @@ public final class SlotRowCache {
 
   /** Everything of the slot is about to be deleted, or there is too much to remember. */
   public void forgetAll() {
-    now = new Moment(tier.newLife(), 0);
+    now = new Moment(tier.newLife(table), 0);
     deleted = null;
   }
 

@@ -55,7 +55,7 @@ public final class SlotRegistry implements AutoCloseable {
     this.engine = engine;
     this.remote = engine instanceof RemoteReader reader ? reader : null;
     this.isDropping = isDropping;
-    this.reads = new RowCache(options.readBytes(), options.lentBytes());
+    this.reads = new RowCache(options.readBytes(), options.lentBytes(), tables::containsKey);
     this.ranges = new RangeCache(options.rangeBytes());
     this.storedKeys = new SlotBloomFilter.Room(options.storedKeysBytes());
     this.slabs = new Slabs(options.slabBytes(), options.tierBytes() / 4);
@@ -98,7 +98,7 @@ public final class SlotRegistry implements AutoCloseable {
         ? SlotBloomFilter.ofEmptySlot(storedKeys)
         : SlotBloomFilter.unknown(storedKeys);
     return new SlotState(table, slot, Layout.prefix(table, slot), lives.incrementAndGet(),
-        new SlotRowCache(reads, stored), new SlotRangeCache(ranges), slabs, header);
+        new SlotRowCache(reads, table, stored), new SlotRangeCache(ranges), slabs, header);
   }
 
   /** Under the slot's lock: false if the state was replaced or its table dropped. */
@@ -265,7 +265,8 @@ public final class SlotRegistry implements AutoCloseable {
   /** Under the slot's lock: an unregistered state with the slot's header, for the writes of a dry run. */
   public SlotState overlay(SlotState live) {
     return new SlotState(live.table(), live.slot(), live.prefix(), lives.incrementAndGet(),
-        new SlotRowCache(reads, SlotBloomFilter.unknown(storedKeys)), new SlotRangeCache(ranges), Slabs.NONE,
+        new SlotRowCache(reads, live.table(), SlotBloomFilter.unknown(storedKeys)),
+        new SlotRangeCache(ranges), Slabs.NONE,
         live.header());
   }
 

@@ -25,8 +25,8 @@ class RowCacheTest {
   private static final byte[] LONG = new byte[100];
   private static final int WHOLE = Integer.MAX_VALUE;
 
-  private RowCache tier = new RowCache(1 << 20, 0);
-  private SlotRowCache slot = new SlotRowCache(tier, SlotBloomFilter.unknown(new SlotBloomFilter.Room(0)));
+  private RowCache tier = new RowCache(1 << 20, 0, _ -> true);
+  private SlotRowCache slot = new SlotRowCache(tier, 1, SlotBloomFilter.unknown(new SlotBloomFilter.Room(0)));
 
   @AfterEach
   void close() {
@@ -39,8 +39,8 @@ class RowCacheTest {
 
   private void begin(long bytes, long mostLent) {
     tier.close();
-    tier = new RowCache(bytes, mostLent);
-    slot = new SlotRowCache(tier, SlotBloomFilter.unknown(new SlotBloomFilter.Room(0)));
+    tier = new RowCache(bytes, mostLent, _ -> true);
+    slot = new SlotRowCache(tier, 1, SlotBloomFilter.unknown(new SlotBloomFilter.Room(0)));
   }
 
   private static byte[] key(int number) {
@@ -99,7 +99,7 @@ class RowCacheTest {
 
   @Test
   void slotsDoNotSeeEachOther() {
-    SlotRowCache other = new SlotRowCache(tier, SlotBloomFilter.unknown(new SlotBloomFilter.Room(0)));
+    SlotRowCache other = new SlotRowCache(tier, 1, SlotBloomFilter.unknown(new SlotBloomFilter.Room(0)));
     slot.put(bytes("a"), bytes("one"), WHOLE);
     assertThat(other.get(HashedKey.of(bytes("a")), Integer.MAX_VALUE)).isNull();
   }
