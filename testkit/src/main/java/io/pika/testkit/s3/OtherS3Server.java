@@ -49,8 +49,16 @@ public final class OtherS3Server implements AutoCloseable {
         .forEach(name -> command.add("-" + name + "=" + FreePort.any()));
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.environment().putAll(environment(directory));
-    return new OtherS3Server(
-        ExternalProcess.start(builder, directory.resolve("log"), () -> createBucket(port)), port);
+    ExternalProcess process = ExternalProcess.start(builder, directory.resolve("log"),
+        () -> createBucket(port));
+    // A new master blocks the second upload for 20 s. A client that timed out would find its object created later.
+    for (String method : List.of("PUT", "PUT", "PUT", "DELETE")) {
+      if (request(port, method, "/warm-up", method.equals("PUT") ? "body" : "").isEmpty()) {
+        process.close();
+        throw new IllegalStateException("SeaweedFS refused a " + method + ":\n" + process.output());
+      }
+    }
+    return new OtherS3Server(process, port);
   }
 
   public static OtherS3Server garage(Path directory) throws IOException {
@@ -97,19 +105,20 @@ public final class OtherS3Server implements AutoCloseable {
 
   /** The first thousand. */
   public List<String> keys() {
-    return KEY.matcher(request(port, "GET", "?list-type=2").orElseThrow()).results().map(key -> key.group(1))
+    return KEY.matcher(request(port, "GET", "?list-type=2", "").orElseThrow()).results()
+        .map(key -> key.group(1))
         .toList();
   }
 
   private static boolean createBucket(int port) {
-    return request(port, "PUT", "").isPresent();
+    return request(port, "PUT", "", "").isPresent();
   }
 
-  private static Optional<String> request(int port, String method, String query) {
-    return run(List.of("curl", "--silent", "--fail", "--noproxy", "*", "--max-time", "30", "--aws-sigv4",
+  private static Optional<String> request(int port, String method, String query, String body) {
+    return run(List.of("curl", "--silent", "--fail", "--noproxy", "*", "--max-time", "60", "--aws-sigv4",
         "aws:amz:" + REGION + ":s3",
         "--user", ACCESS_KEY + ":" + SECRET_KEY, "--header", "x-amz-content-sha256: UNSIGNED-PAYLOAD",
-        "--request", method,
+        "--request", method, "--data-binary", body, "--header", "content-type: text/plain",
         "http://127.0.0.1:" + port + "/" + BUCKET + query));
   }
 
