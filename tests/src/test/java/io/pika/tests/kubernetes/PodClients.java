@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
@@ -49,9 +50,14 @@ final class PodClients {
 
   private void run() {
     while (true) {
-      try (Socket socket = tls.createSocket()) {
+      try (SSLSocket socket = (SSLSocket) tls.createSocket()) {
+        report("step", "connecting");
         socket.connect(new InetSocketAddress(host, 6379), 2000);
+        report("step", "connected");
         socket.setSoTimeout(READ_TIMEOUT_MS);
+        socket.setTcpNoDelay(true);
+        socket.startHandshake();
+        report("step", "encrypted");
         increment(socket,
             new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8)));
       } catch (IOException closed) {
@@ -68,6 +74,7 @@ final class PodClients {
     if (!login.equals("+OK")) {
       throw new IOException(login);
     }
+    report("step", "logged in");
     for (long count = 0;; count++) {
       String reply = call(socket, replies, "INCR counter");
       if (reply.startsWith(":")) {
