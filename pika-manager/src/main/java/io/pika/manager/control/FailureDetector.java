@@ -28,6 +28,7 @@ final class FailureDetector {
   private final NodeOrders orders;
   private final long intervalMs;
   private final long computeTimeoutMs;
+  private final boolean isStandalone;
   /** By node, the clock reading from which its silence counts; in the future during a grace period. */
   private final Map<Integer, Long> silentFrom = new HashMap<>();
   private long clockMs;
@@ -39,6 +40,7 @@ final class FailureDetector {
     this.orders = orders;
     this.intervalMs = Math.max(MIN_INTERVAL_MS, options.heartbeat().toMillis());
     this.computeTimeoutMs = Math.max(options.computeTimeout().toMillis(), 3 * options.heartbeat().toMillis());
+    this.isStandalone = !options.sharing().hasDedicatedNodes();
     this.lastHeardMs = nowMs();
     this.lastTickMs = lastHeardMs;
   }
@@ -93,7 +95,8 @@ final class FailureDetector {
       return NodeStatus.UNKNOWN;
     }
     NodeReports.Report report = reports.report(id);
-    long unheardMs = silentMs(id);
+    // A node in this process is never cut off, so only a closed stream shows its end.
+    long unheardMs = isStandalone && report != null && !orders.hasDisconnected(id) ? 0 : silentMs(id);
     boolean mayHaveEnded = report == null || unheardMs > intervalMs || orders.hasDisconnected(id);
     long silentMs = Math.max(0, unheardMs - TimeUnit.NANOSECONDS.toMillis(reports.extensionNanos(id)));
     return new NodeStatus(report == null ? HeartbeatRequest.getDefaultInstance() : report.heartbeat(),

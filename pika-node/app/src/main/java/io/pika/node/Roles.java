@@ -339,6 +339,9 @@ final class Roles implements AutoCloseable {
     closers.add(compute::close);
     metrics.add(compute);
     node.control().reporting(heartbeat -> heartbeat.setIdleMs(compute.idleMs()));
+    if (colocation.rpc().isInProcess()) {
+      node.control().runInManagerProcess();
+    }
     closers.add(RehearsalNode.start(settings, parts, () -> {
       EncryptingWal.warmUp(keys);
       WarmUp.callServers(parts, storage);

@@ -25,8 +25,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -38,16 +40,17 @@ import picocli.CommandLine.Option;
     "  ./pika bench tenants --parts scale --tenants 10000"})
 final class TenantsCommand extends MeasuringCommand {
   private static final int FEW_TENANTS = 100;
-  /** The longest upload interval of a shared node's tables, and a little more. */
-  private static final Duration UPLOADS_END = Duration.ofSeconds(100);
-  private static final Duration IDLE_WINDOW = Duration.ofSeconds(15);
+  private static final int IDLE_TENANTS = 1000;
+  private static final int IDLE_ARRIVALS = 25;
+  private static final Duration IDLE_AFTER = Duration.ofMinutes(5);
+  private static final Duration IDLE_WINDOW = Duration.ofSeconds(30);
 
   /** In the order in which they run. */
   enum Part {
-    AWAKE, CONNECTIONS, NOISE, METERING, SCALE
+    AWAKE, IDLE, CONNECTIONS, NOISE, METERING, SCALE
   }
 
-  @Option(names = "--parts", paramLabel = "PART", split = ",", defaultValue = "awake,connections,noise,metering,scale", description = "What to measure. Default: ${DEFAULT-VALUE}.") private List<Part> parts = List
+  @Option(names = "--parts", paramLabel = "PART", split = ",", defaultValue = "awake,idle,connections,noise,metering,scale", description = "What to measure. Default: ${DEFAULT-VALUE}.") private List<Part> parts = List
       .of();
 
   @Option(names = "--on", paramLabel = "KIND", defaultValue = "auto", description = "The tenants' compute class: auto, shared or dedicated. Or standalone, except for scale. Default: ${DEFAULT-VALUE}.") private Deployment deployment = Deployment.AUTO;
@@ -97,6 +100,7 @@ final class TenantsCommand extends MeasuringCommand {
       try (Workplace workplace = Workplace.in(surroundings.root())) {
         switch (part) {
           case AWAKE -> awake(workplace);
+          case IDLE -> idle(workplace);
           case CONNECTIONS -> idleConnections(serverless(workplace));
           case NOISE -> noise(serverless(workplace));
           case METERING -> metering(workplace);
@@ -124,33 +128,63 @@ final class TenantsCommand extends MeasuringCommand {
     try (AwakeTenants tenants = new AwakeTenants(api, before.port(), Duration.ofSeconds(intervalSeconds))) {
       tenants.arrive(awakeCount, arrivals);
       tenants.takeLaterReplies();
-      String cpu = cpuDuring(pika, Duration.ofSeconds(awakeSeconds));
+      String cpu = cpuDuring(List.of(pika), Duration.ofSeconds(awakeSeconds)).getFirst();
       long resident = pika.gateway("").figures().rssBytes();
       tenants.stopSending();
       results.verdict(new Verdict(format("%,d tenants arrive at %d a second, errors", awakeCount, arrivals),
           tenants.errors().isEmpty() ? "none" : tenants.errors().toString(), "none",
           tenants.errors().isEmpty()));
-      results.row("connect to the first reply", percentiles(tenants.firstReplies()), "");
+      results.row("connect to the first reply", percentiles(tenants.firstReplies()), "p50 500 ms, p99 5 s");
       results.row("later SETs", percentiles(tenants.takeLaterReplies()), "");
       results.row("memory",
           format("%.2f MB each; %,d MB in all", (resident - residentBefore) / 1048576.0 / awakeCount,
               resident >> 20),
           "5 MB required, 1 MB");
       results.row(format("CPU, a SET and a GET each %d s", intervalSeconds), cpu, "");
-      Thread.sleep(UPLOADS_END);
-      results.row(
-          format("CPU, %,d awake and idle", api.get("/serverless").good().at("/tables/active").asInt()),
-          cpuDuring(pika, IDLE_WINDOW), "10 % with 1,000");
     }
   }
 
-  private static String cpuDuring(PikaServers pika, Duration window)
+  /** The three run side by side, which idle servers can. */
+  private void idle(Workplace workplace) throws IOException, InterruptedException {
+    Map<String, PikaServers> servers = new LinkedHashMap<>();
+    for (Deployment kind : List.of(Deployment.AUTO, Deployment.STANDALONE)) {
+      PikaServers pika = PikaServers.prepare(surroundings.root(), workplace);
+      pika.up(kind, workplace, Map.of());
+      servers.put(pika.isStandalone() ? "standalone" : "cluster", pika);
+    }
+    PikaServers crowded = PikaServers.prepare(surroundings.root(), workplace);
+    crowded.up(Deployment.STANDALONE, workplace, Map.of());
+    AdminApi api = workplace.keep(crowded.api());
+    try (AwakeTenants tenants = new AwakeTenants(api, crowded.gateway("").port(),
+        Duration.ofSeconds(intervalSeconds))) {
+      tenants.arrive(IDLE_TENANTS, IDLE_ARRIVALS);
+      tenants.stopSending();
+      tenants.keepAwake(IDLE_TENANTS);
+      Thread.sleep(IDLE_AFTER);
+      int awake = api.get("/serverless").good().at("/tables/active").asInt();
+      servers.put(format("standalone with %,d awake tenants", awake), crowded);
+      List<String> cpu = cpuDuring(List.copyOf(servers.values()), IDLE_WINDOW);
+      List<String> names = List.copyOf(servers.keySet());
+      for (int i = 0; i < names.size(); i++) {
+        results.row("CPU, idle " + names.get(i), cpu.get(i), List.of("10 %", "2 %", "4 %").get(i));
+      }
+    }
+  }
+
+  private static List<String> cpuDuring(List<PikaServers> servers, Duration window)
       throws IOException, InterruptedException {
-    Map<Long, Double> before = cpuSeconds(pika);
+    Map<Long, Double> before = new HashMap<>();
+    for (PikaServers pika : servers) {
+      before.putAll(cpuSeconds(pika));
+    }
     Thread.sleep(window);
-    double seconds = cpuSeconds(pika).entrySet().stream()
-        .mapToDouble(now -> now.getValue() - before.getOrDefault(now.getKey(), 0.0)).sum();
-    return format("%.1f %% of a core", 100 * seconds / window.toSeconds());
+    List<String> used = new ArrayList<>();
+    for (PikaServers pika : servers) {
+      double seconds = cpuSeconds(pika).entrySet().stream()
+          .mapToDouble(now -> now.getValue() - before.getOrDefault(now.getKey(), 0.0)).sum();
+      used.add(format("%.1f %% of a core", 100 * seconds / window.toSeconds()));
+    }
+    return used;
   }
 
   private static Map<Long, Double> cpuSeconds(PikaServers pika) throws IOException {

@@ -231,6 +231,11 @@ public final class ControlPlane implements AutoCloseable {
     membership.onWalTransfers(listener);
   }
 
+  /** The manager then expects no regular heartbeats from a compute node. */
+  public void runInManagerProcess() {
+    membership.runInManagerProcess();
+  }
+
   /** Does not wait for it. */
   public void heartbeatNow() {
     membership.heartbeatNow();

@@ -1,6 +1,8 @@
 package io.pika.node.control;
 
+import io.pika.core.disk.DiskProbe;
 import io.pika.core.rpc.HeartbeatRequest;
+import io.pika.core.rpc.StorageStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,19 @@ final class HeartbeatPace {
     return now.getServes() && now.getSizesCount() + now.getPurgedTablesCount() + now.getLetGoCount() == 0
         && now.getAppliedVersion() == before.getAppliedVersion()
         && now.getOperations() == before.getOperations()
-        && now.getConnections() == before.getConnections() && now.getTrouble().equals(before.getTrouble());
+        && now.getConnections() == before.getConnections() && now.getTrouble().equals(before.getTrouble())
+        && areRolesIdle(before, now);
+  }
+
+  private static boolean areRolesIdle(HeartbeatRequest before, HeartbeatRequest now) {
+    return now.getWalGroupsList().equals(before.getWalGroupsList())
+        && now.getStorage().getTablesCount() + now.getCapacity().getTablesCount() == 0
+        && withoutFreeSpace(now.getStorage()).equals(withoutFreeSpace(before.getStorage()))
+        && now.getDiskStalledMs() < DiskProbe.SLOW_MS && now.getDiskFull() == before.getDiskFull();
+  }
+
+  /** Other programs change it all the time. */
+  private static StorageStatus withoutFreeSpace(StorageStatus status) {
+    return status.toBuilder().setTiering(status.getTiering().toBuilder().clearStoreFreeBytes()).build();
   }
 }

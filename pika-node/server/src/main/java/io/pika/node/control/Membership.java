@@ -84,6 +84,7 @@ public final class Membership implements AutoCloseable {
   /** Until the next heartbeat, after one that was answered. */
   private volatile long pauseMs = heartbeatMs;
   private volatile boolean registered;
+  private volatile boolean isInManagerProcess;
   private volatile long announcedVersion;
   private volatile Consumer<Set<WorkKind>> expeditedWork = _ -> {};
   private volatile Consumer<HeartbeatRequest.Builder> roleStatus = heartbeat -> {};
@@ -145,9 +146,13 @@ public final class Membership implements AutoCloseable {
 
   private boolean isClassic() { return address.profile().roles().equals(NodeProfile.CLASSIC.roles()); }
 
-  /** The other roles report state that {@link HeartbeatPace} does not compare. */
+  /** In a cluster, a compute node's silence is what fails its tables over. */
   private boolean mayRest() {
-    return isClassic() || address.profile().roles().equals(Set.of(NodeRole.GATEWAY));
+    return isInManagerProcess || !address.profile().roles().contains(NodeRole.COMPUTE);
+  }
+
+  void runInManagerProcess() {
+    isInManagerProcess = true;
   }
 
   void reporting(Consumer<HeartbeatRequest.Builder> status) {

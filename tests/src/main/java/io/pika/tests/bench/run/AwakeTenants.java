@@ -72,7 +72,7 @@ public final class AwakeTenants implements AutoCloseable {
     socket.setTcpNoDelay(true);
     InputStream replies = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
     call(socket, replies, "AUTH " + name + " " + password, "+OK");
-    for (long round = 0; sending; round++) {
+    for (long round = 0; round == 0 || sending; round++) {
       long started = round == 0 ? next : System.nanoTime();
       String value = name + "-" + round;
       call(socket, replies, "SET key " + value, "+OK");
@@ -107,6 +107,13 @@ public final class AwakeTenants implements AutoCloseable {
   public void stopSending() {
     sending = false;
     clients.close();
+  }
+
+  /** Turns off the suspension of the first so many. */
+  public void keepAwake(int count) {
+    for (int number = 0; number < count; number++) {
+      api.put("/tables/awake-" + number + "%2Fdb0/suspend-after", Map.of("suspendAfter", "never")).good();
+    }
   }
 
   /** From each tenant's connect to the reply to its first SET, which creates and wakes its database. */

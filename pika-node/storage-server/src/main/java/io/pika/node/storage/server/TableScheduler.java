@@ -42,6 +42,8 @@ import org.slf4j.LoggerFactory;
 final class TableScheduler implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TableScheduler.class);
   private static final long BUSY_POLL_MS = 250;
+  /** While the tables of shared nodes are awake, but have no work. */
+  private static final long SHARED_POLL_MS = 1000;
   /** From this many busy tables on, a group rests a millisecond for each between polls. */
   private static final int MANY_TABLES = 32;
   private static final long IDLE_POLL_MS = 3000;
@@ -241,14 +243,15 @@ final class TableScheduler implements AutoCloseable {
       if (!probe.passedOnce() && !probe.refusesWrites()) {
         return BUSY_POLL_MS;
       }
-      boolean busy = pace.hasShared();
+      boolean busy = false;
       for (PollSet.Due due : group.tables.due(System.currentTimeMillis())) {
         busy |= visit(group, due);
       }
       if (!group.uninspected.isEmpty() && (probe.error().isEmpty() || probe.refusesWrites())) {
         startInspections(group);
       }
-      return busy ? BUSY_POLL_MS : IDLE_POLL_MS;
+      long quietMs = pace.hasShared() ? SHARED_POLL_MS : IDLE_POLL_MS;
+      return busy ? BUSY_POLL_MS : quietMs;
     } catch (RuntimeException e) {
       LOG.error("Cannot schedule the uploads of WAL group {}", group.id, e);
       return IDLE_POLL_MS;
@@ -288,6 +291,7 @@ final class TableScheduler implements AutoCloseable {
     // New WAL records and changes of the table end this rest early.
     if (active && table.state() == TableState.READY && pace.isShared(table.id()) && worker.isIdle(table)) {
       group.tables.park(due, System.currentTimeMillis() + SHARED_REST_MS);
+      return false;
     }
     return active || worker.isBusy();
   }

@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 final class DiskWatchdog {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatchdog.class);
   private static final Duration TICK = Duration.ofMillis(250);
+  private static final Duration IDLE_TICK = Duration.ofSeconds(1);
   /** Shorter than a stall, so that a follower whose disk stalled together with the leader's does not count. */
   private static final Duration RECENT_REPLY = TICK.multipliedBy(StallDetector.STALL_TICKS / 2);
 
@@ -35,6 +36,9 @@ final class DiskWatchdog {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile String stall = "";
   private volatile long resignedTerm = -1;
+  private long nextIndex;
+  /** The last tick found no write, and no new entry. */
+  private boolean isIdle;
 
   DiskWatchdog(MemberDirectory directory, RaftServer.Division division, RaftRpc rpc,
       HostedStateMachine machine) {
@@ -73,12 +77,17 @@ final class DiskWatchdog {
   }
 
   /** A write that only waits for the CPU is no stall. */
-  private static long tickMs() {
-    return TICK.toMillis() + TimeoutClock.system().extensionMs() / StallDetector.STALL_TICKS;
+  private long tickMs() {
+    return (isIdle ? IDLE_TICK : TICK).toMillis()
+        + TimeoutClock.system().extensionMs() / StallDetector.STALL_TICKS;
   }
 
   private void tick() {
-    detector.tick(writes());
+    List<Write> writes = writes();
+    long previousIndex = nextIndex;
+    nextIndex = division.getRaftLog().getNextIndex();
+    isIdle = writes.isEmpty() && nextIndex == previousIndex;
+    detector.tick(writes);
     String before = stall;
     stall = detector.stalled().map(
         target -> "the disk of " + directory.wal() + " is stalled: a write to " + target + " does not return")
