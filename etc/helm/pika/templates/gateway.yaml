@@ -23,6 +23,8 @@ kind: Deployment
 {{ include "pika.metadata" $context }}
 spec:
   # The manager sets replicas. A value here would reset it at every upgrade.
+  # The old pod's clients all log in at once, so the new one first finishes its start.
+  minReadySeconds: {{ add (.Values.minReadySeconds | default 0) 10 }}
   strategy:
     rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
   selector:
