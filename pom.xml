@@ -47,50 +47,49 @@
 
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <aws.version>2.56.0</aws.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <aws.version>2.61.10</aws.version>
     <caffeine.version>3.3.1</caffeine.version>
     <lucene.version>10.6.1</lucene.version>
-    <re2j.version>1.8</re2j.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <fabric8.version>7.8.0</fabric8.version>
+    <re2j.version>1.9</re2j.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <fabric8.version>8.0.0</fabric8.version>
     <!-- One for all: programs name their libraries in their jars, and share the files. -->
-    <guava.version>33.6.0-jre</guava.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <snakeyaml.version>3.2</snakeyaml.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <grpc.version>1.85.1</grpc.version>
-    <!-- The code generator's newest version with a binary for Linux; generated code is good for newer runtimes. -->
-    <grpc-codegen.version>1.83.0</grpc-codegen.version>
-    <jackson.version>3.2.4</jackson.version>
-    <jackson2.version>2.22.4</jackson2.version>
-    <javalin.version>7.2.4</javalin.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <grpc.version>1.86.0</grpc.version>
+    <jackson.version>3.3.1</jackson.version>
+    <jackson2.version>2.23.1</jackson2.version>
+    <javalin.version>7.3.0</javalin.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <jedis.version>8.0.2</jedis.version>
     <!-- 1.10 prints unrelated text into every test log. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
-    <jline.version>4.6.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <lettuce.version>7.7.0.RELEASE</lettuce.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <spring-session.version>4.2.0</spring-session.version>
     <spring.version>7.1.1</spring.version>
     <logback.version>1.6.10</logback.version>
-    <micrometer.version>1.17.4</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <nimbus.version>11.39.1</nimbus.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
-    <playwright.version>1.62.0</playwright.version>
-    <!-- Tink needs runtime 4, which also runs the code that protoc 3.25 generates for gRPC, jetcd and us. -->
-    <protobuf.version>4.33.6</protobuf.version>
-    <protoc.version>3.25.8</protoc.version>
+    <playwright.version>1.66.1</playwright.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <!-- protoc 4 would change the superclass of pika-core's public message classes. Runtime 4 also runs the code of 3.25. -->
+    <protoc.version>3.25.9</protoc.version>
     <tink.version>1.24.0</tink.version>
-    <zstd.version>1.5.7-28</zstd.version>
-    <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <ratis.version>3.3.1</ratis.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <swagger-ui.version>5.34.1</swagger-ui.version>
+    <swagger-ui.version>5.36.0</swagger-ui.version>
   </properties>
 
   <dependencyManagement>
@@ -101,6 +100,8 @@
       <dependency><groupId>tools.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson2.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
+      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
+      <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId><version>${tink.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
@@ -135,13 +136,11 @@
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><version>${fabric8.version}</version>
         <exclusions>
           <exclusion><groupId>io.fabric8</groupId><artifactId>*</artifactId></exclusion>
-          <exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>*</artifactId></exclusion>
         </exclusions>
       </dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-api</artifactId><version>${fabric8.version}</version>
         <exclusions>
           <exclusion><groupId>io.fabric8</groupId><artifactId>*</artifactId></exclusion>
-          <exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>*</artifactId></exclusion>
         </exclusions>
       </dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId><version>${fabric8.version}</version>
@@ -202,21 +201,33 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.2</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
           <configuration><archive><manifestEntries><Implementation-Version>${project.version}</Implementation-Version></manifestEntries></archive></configuration>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration><rules><requireMavenVersion><version>[3.10,)</version></requireMavenVersion></rules></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
@@ -246,7 +257,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>${test.jvm.args}</argLine>
           <trimStackTrace>false</trimStackTrace>
@@ -264,7 +275,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes><include>src/*/java/**/*.java</include></includes>

@@ -78,7 +78,7 @@ install_redis_py() {
 install_for_pods() {
   conda_install kubernetes-client=1.34 "$user_cache/tools-kubernetes" kubectl "the tests on pods"
   conda_install coredns "$user_cache/tools-kubernetes" coredns "the tests on pods"
-  conda_install nodejs=22 "$user_cache/tools-nodejs" node "the tests on pods"
+  conda_install nodejs=26 "$user_cache/tools-nodejs" node "the tests on pods"
 }
 
 is_installed() {

@@ -26,7 +26,7 @@ build() {
   mkdir -p target/classes
   rm -f target/console.built target/without-console
   if ! has_node; then
-    do_without "to get it, install Node.js 20.19 or newer with npm (https://nodejs.org/en/download), then run ./pika down and ./pika up"
+    do_without "to get it, install Node.js 26 or newer with npm (https://nodejs.org/en/download), then run ./pika down and ./pika up"
   elif ! install_packages; then
     do_without "npm could not get its packages, see dashboard-web/target/npm.log"
   else
@@ -43,7 +43,7 @@ inputs() {
 
 has_node() {
   command -v npm >/dev/null && command -v node >/dev/null &&
-    node -e 'const [major, minor] = process.versions.node.split(".").map(Number); process.exit(major > 20 || (major === 20 && minor >= 19) ? 0 : 1)'
+    node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)'
 }
 
 # Into node_modules, unless just these are there.

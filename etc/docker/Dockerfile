@@ -2,7 +2,7 @@
 #   docker build -f etc/docker/Dockerfile -t pika:0.4.0 .
 # After ./pika build, the option --build-context jars=target/dist saves compiling again.
 
-FROM node:22-slim AS node
+FROM node:26-slim AS node
 
 FROM eclipse-temurin:25-jdk AS build
 # More arguments for Maven, such as the settings for a mirror.

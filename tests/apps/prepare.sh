@@ -6,7 +6,7 @@ cd -- "$(dirname -- "${BASH_SOURCE[0]}")"
 
 has_node() {
   command -v npm >/dev/null &&
-    node -e 'const [major, minor] = process.versions.node.split(".").map(Number); process.exit(major * 1000 + minor >= 20019 ? 0 : 1)'
+    node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)'
 }
 
 if has_node; then
@@ -17,7 +17,7 @@ if has_node; then
   fi
   npm run --silent lint
 else
-  echo "Node.js 20.19 or newer is missing: skipping ESLint and the Node.js applications" >&2
+  echo "Node.js 26 or newer is missing: skipping ESLint and the Node.js applications" >&2
 fi
 
 if command -v ruby >/dev/null; then

@@ -34,7 +34,7 @@ pika() {
     options+=(--build-context "jars=$1")
   else
     # There is no route out, so Maven and npm use what the machine has downloaded.
-    derive debian:13-slim node:22-slim /cache/tools-nodejs /usr/local
+    derive debian:13-slim node:26-slim /cache/tools-nodejs /usr/local
     echo offline=true > /work/npmrc
     options+=(--volume "/m2:$HOME/.m2:O" --volume "/npm:$HOME/.npm:O" --volume "/work/npmrc:$HOME/.npmrc:ro" --build-arg PIKA_MAVEN_OPTS=--offline)
   fi

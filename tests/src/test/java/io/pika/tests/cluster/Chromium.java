@@ -41,7 +41,7 @@ final class Chromium implements AutoCloseable {
   /** Skips the test, and says why, where there is no browser or the console was not built. */
   static Chromium start() {
     assumeThat(Chromium.class.getResource("/console/index.html"))
-        .as("the console was not built: it needs Node.js 20.19 and npm").isNotNull();
+        .as("the console was not built: it needs Node.js 26 and npm").isNotNull();
     Optional<Path> program = Stream.of("chromium", "chromium-browser", "google-chrome").map(Chromium::onPath)
         .flatMap(Optional::stream).findFirst();
     assumeThat(program).as("Chromium is not installed; docs/testing.md says how to install it").isPresent();

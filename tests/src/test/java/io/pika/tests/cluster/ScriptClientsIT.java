@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ScriptClientsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
   private static final Duration INSTALL = Duration.ofSeconds(60);
-  private static final int OLDEST_NODE_JS = 20;
+  private static final int OLDEST_NODE_JS = 26;
   private static final Path SCRIPTS = Path.of("src/test/clients").toAbsolutePath();
   private static final Path INSTALLED = Path.of("target/clients").toAbsolutePath();
   private static final String TABLE = "scripts";
@@ -63,7 +63,7 @@ class ScriptClientsIT {
     Run version = run(temporary, PATIENCE, List.of("node", "--version"));
     assumeThat(version.exitCode()).as("Node.js is not installed").isZero();
     assumeThat(Integer.parseInt(version.output().replaceFirst("(?s)^v(\\d+)\\..*", "$1")))
-        .as("ioredis needs Node.js %d or newer, %s is installed", OLDEST_NODE_JS, version.output().strip())
+        .as("the tests need Node.js %d or newer, %s is installed", OLDEST_NODE_JS, version.output().strip())
         .isGreaterThanOrEqualTo(OLDEST_NODE_JS);
     Path installed = installIoredis(INSTALLED);
     everyFamilyWorks(cluster, List.of("node", installed.resolve("families.js").toString()));
