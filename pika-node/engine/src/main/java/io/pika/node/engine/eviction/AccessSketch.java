@@ -16,6 +16,8 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class AccessSketch {
   static final int MIN_CELLS = 256;
+  /** {@link #grow} copies counters, so new keys would keep inheriting those of a burst that filled a small sketch before it grew. */
+  private static final int MIN_COUNTER_CELLS = 4096;
   private static final int CELLS_PER_KEY = 4;
   private static final int FIRST_COUNT = 5;
   private static final int MAX_COUNT = 255;
@@ -26,11 +28,12 @@ final class AccessSketch {
 
   private final boolean counts;
   private volatile long startMs;
-  private volatile int[] cells = new int[MIN_CELLS];
+  private volatile int[] cells;
 
   AccessSketch(EvictionPolicy policy, long nowMs) {
     this.counts = policy.isLfu();
     this.startMs = nowMs;
+    this.cells = new int[counts ? MIN_COUNTER_CELLS : MIN_CELLS];
   }
 
   /** A hot path. */

@@ -3,6 +3,7 @@ package io.pika.node.engine.eviction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.EvictionPolicy;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class AccessSketchTest {
@@ -35,6 +36,21 @@ class AccessSketchTest {
     sketch.use(KEY, 0, true);
     assertThat(sketch.score(KEY, 0)).isEqualTo(6);
     assertThat(sketch.score(KEY, 120_000)).isEqualTo(4);
+  }
+
+  @Test
+  void newKeysDoNotInheritCountsFromReadsBeforeTheFirstGrowth() {
+    AccessSketch sketch = new AccessSketch(EvictionPolicy.ALLKEYS_LFU, 0);
+    Random random = new Random(1);
+    random.longs(100).forEach(hot -> {
+      sketch.use(hot, 0, false);
+      sketch.use(hot, 0, true);
+    });
+    while (sketch.isTooSmallFor(8_000)) {
+      sketch.grow();
+    }
+
+    assertThat(random.longs(10_000).filter(key -> sketch.score(key, 0) > 5).count()).isLessThan(100);
   }
 
   @Test
