@@ -50,7 +50,17 @@ public enum Flag {
   /** Not shown: an administrator's command in the ACL sense only. */
   ADMINISTERS("", Category.ADMIN, Category.DANGEROUS),
   /** Not shown: it only leads to its sub-commands, and is in no category of its group. */
-  LEADS("");
+  LEADS(""),
+  /** Not shown: waits for its connection's earlier replies, and later requests wait for its own. */
+  ALONE(""),
+  /** Not shown: the same, because it changes what later commands mean. {@code CLIENT PAUSE} does not hold it. */
+  SWITCHES(""),
+  /** Not shown: {@code CLIENT PAUSE} does not hold it. */
+  UNPAUSED(""),
+  /** Not shown: runs on the session, but reports on every slot, so it is ordered like a command over the table. */
+  ALL_SLOTS(""),
+  /** Not shown: runs on the session, but reads or writes keys, so it wakes the table. */
+  WAKES("");
 
   private final String redisName;
   final Category[] categories;

@@ -41,13 +41,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Dispatcher {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
-  /** They change what later commands mean: nothing may be under way when they run, nothing overtakes them. */
-  private static final Set<Command> BARRIERS = EnumSet.of(Command.AUTH, Command.HELLO, Command.SELECT,
-      Command.RESET, Command.PKASOF);
-  /** Run alone, see {@code PubSubCommands}. */
-  private static final Set<Command> SUBSCRIBING = EnumSet.of(Command.SUBSCRIBE, Command.UNSUBSCRIBE,
-      Command.PSUBSCRIBE, Command.PUNSUBSCRIBE, Command.SSUBSCRIBE, Command.SUNSUBSCRIBE);
-  private static final Set<Command> PUBLISHING = EnumSet.of(Command.PUBLISH, Command.SPUBLISH);
   /** They have one key, wait for nothing and leave the session as it is: what holds for one of them in a session holds for all. */
   private static final Set<Command> PLAIN = plainCommands();
   private static final Reply.Err FAILED = Reply
@@ -165,17 +158,20 @@ public final class Dispatcher {
   /** See {@link KeyCommands#inFrame}. A request that any check might refuse is left to {@link #dispatch}. */
   @Nullable
   Request inFrame(ClientConnection connection, Table table, Request request) {
+    return passesChecks(connection.session(), request) ? keys.inFrame(connection, table, request) : null;
+  }
+
+  /** The rule for every request that skips {@link #dispatch}: it runs in one slot, does not block, and no check could refuse it. */
+  private boolean passesChecks(Session session, Request request) {
     Command command = request.command();
     SubCommand subCommand = request.subCommand();
     if (command == null || command.scope() != Scope.KEY
         || (subCommand == null && !command.subCommands().isEmpty())) {
-      return null;
+      return false;
     }
     CommandSpec row = subCommand == null ? command.spec() : subCommand.spec();
     return row.scope() == Scope.KEY && row.support() != Support.REFUSED && !row.has(Flag.BLOCKING)
-        && row.hasArity(request.size()) && checks.surelyPermits(connection.session(), request)
-            ? keys.inFrame(connection, table, request)
-            : null;
+        && row.hasArity(request.size()) && checks.surelyPermits(session, request);
   }
 
   StreakRequests.Filter fastPathFilter(Session session) {
@@ -190,8 +186,7 @@ public final class Dispatcher {
   */
   boolean follow(ClientConnection connection, Request request) {
     Command command = request.command();
-    if (command == null || !PLAIN.contains(command) || !command.spec().hasArity(request.size())
-        || !checks.surelyPermits(connection.session(), request)
+    if (command == null || !PLAIN.contains(command) || !passesChecks(connection.session(), request)
         || hasOtherSlots(connection) || needsTurn(connection) || hasLostTable(connection)) {
       return false;
     }
@@ -258,12 +253,10 @@ public final class Dispatcher {
           .complete(transactions.queue(connection, request, command));
       return Next.GO_ON;
     }
-    boolean overSlots = Router.isBarrier(command) || command == Command.INFO
+    boolean overSlots = Router.isBarrier(command) || command.has(Flag.ALL_SLOTS)
         || Transactions.searches(session, command)
         || Router.isOverSeveralSlots(connection.table(), request);
-    boolean alone = BARRIERS.contains(command) || SUBSCRIBING.contains(command) || command == Command.WAIT
-        || command == Command.WAITAOF || command == Command.PKCOST || command == Command.PKCHANGES
-        || command == Command.CONFIG || OtherDatabase.isNamedBy(request)
+    boolean alone = command.has(Flag.ALONE) || command.has(Flag.SWITCHES) || OtherDatabase.isNamedBy(request)
         || BlockingDispatcher.mayWait(request) || Observers.starts(request);
     boolean mayCrossSlots = !alone && transactions.mayCrossSlots(connection, request);
     Supplier<@Nullable BitSet> slots = mayCrossSlots ? Transactions.slotsOf(connection, request) : null;
@@ -271,7 +264,7 @@ public final class Dispatcher {
       return Next.WHEN_ALL_ANSWERED;
     }
     if (alone && !connection.replies().isEmpty() || overSlots && connection.replies().isUnsettled()
-        || PUBLISHING.contains(command) && mustWait(connection)
+        || publishes(command) && mustWait(connection)
         || hasOtherSlots(connection)) {
       return Next.WHEN_ALL_ANSWERED;
     }
@@ -344,7 +337,7 @@ public final class Dispatcher {
   /** Null if the request can run now. */
   private @Nullable Next awaitTurn(ClientConnection connection, Request request, Command command) {
     Table table = connection.table();
-    boolean usesKeys = command.scope() != Scope.SESSION || command == Command.WATCH || command == Command.MOVE
+    boolean usesKeys = command.scope() != Scope.SESSION || command.has(Flag.WAKES)
         || (command == Command.EXEC && Transactions.runsInSlot(connection.session()))
         || Transactions.searches(connection.session(), command);
     if (connection.turn == null && table != null && usesKeys) {
@@ -417,6 +410,10 @@ public final class Dispatcher {
     }
   }
 
+  private static boolean publishes(Command command) {
+    return command.has(Flag.PUBSUBS) && command.has(Flag.MAY_REPLICATE);
+  }
+
   /** Whoever gets a message sees what its publisher has written before it. */
   private boolean mustWait(ClientConnection publisher) {
     return publisher.hasUnansweredCommands() || !publisher.replies().isEmpty() && messagesBusy.getAsBoolean();
@@ -439,8 +436,7 @@ public final class Dispatcher {
   /** Logging in and what ends a pause is never held. */
   private boolean isHeldByPause(Session session, Request request, Command command) {
     boolean write = request.mayWrite() || command == Command.EXEC && Transactions.mayWrite(session);
-    boolean never = command.scope() == Scope.SESSION
-        && (BARRIERS.contains(command) || command == Command.CLIENT || command == Command.QUIT);
+    boolean never = command.has(Flag.SWITCHES) || command.has(Flag.UNPAUSED);
     return !never && pauses.holds(session.table(), write);
   }
 
