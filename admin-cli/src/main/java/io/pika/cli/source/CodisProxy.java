@@ -62,7 +62,7 @@ record CodisProxy(List<String> servers) {
     for (Map.Entry<String, StringJoiner> server : slotRanges().entrySet()) {
       shards.add(inspect(proxy, server.getKey(), server.getValue().toString()));
     }
-    return shards;
+    return List.copyOf(shards);
   }
 
   /** Asks every server through the proxy. INFO without an address would go to a random one. */

@@ -155,7 +155,7 @@ final class PoolSizer {
   /** Stops the idle nodes beyond a revision's target, if the pool follows demand, no rule selects that revision, or the others need the room. */
   synchronized List<Request> surplus(List<Integer> idle) {
     if (!hasProvisioner() || target.isEmpty() || waiting.nodesNeeded() > 0) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<String> reachable = state.cluster().rollout().reachable(state.config().regions().local());
     Map<String, Integer> running = nodesByRevision(node -> node.has(NodeRole.COMPUTE));

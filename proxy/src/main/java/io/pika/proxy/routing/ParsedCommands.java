@@ -54,7 +54,7 @@ final class ParsedCommands {
   static List<Parsed> read(Table table, ByteBuf in, int offset, int maxRows, FrameSender sender) {
     ByteBuf rest = window(in).skipBytes(offset);
     if (!rest.isReadable()) {
-      return List.of();
+      return new ArrayList<>();
     }
     RequestParser parser = new RequestParser(sender.limits());
     List<Parsed> commands = new ArrayList<>();

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -66,7 +67,7 @@ class AlgebraPropertyTest {
     sets.forEach(set -> common.retainAll(set.keySet()));
     common.forEach(
         member -> expected.put(member,
-            sets.stream().mapToDouble(set -> set.get(member)).max().orElseThrow()));
+            sets.stream().mapToDouble(set -> Objects.requireNonNull(set.get(member))).max().orElseThrow()));
     List<Member> found = new ArrayList<>();
     Weighing greatest = new Weighing(Weighing.plain(sets.size()).weights(), Aggregate.MAX);
     Algebra.intersection(operands(random, sets), greatest, found::add);

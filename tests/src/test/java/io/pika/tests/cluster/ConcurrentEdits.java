@@ -10,6 +10,7 @@ import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 
 /** Edits in the data browser of keys that a client changes after the page has shown them. */
 record ConcurrentEdits(Page page, RespConnection client) {
@@ -99,7 +100,7 @@ record ConcurrentEdits(Page page, RespConnection client) {
   void setTtlAndDelete() throws IOException {
     open("string");
     Locator facts = page.locator(".key-view .facts");
-    String withOldTtl = facts.textContent();
+    String withOldTtl = Objects.requireNonNull(facts.textContent());
     button("Set TTL").click();
     call("PERSIST string");
     field("TTL in seconds").fill("900");

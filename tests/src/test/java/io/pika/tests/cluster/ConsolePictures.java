@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -142,7 +143,7 @@ final class ConsolePictures {
           return canvas.toDataURL('image/webp', 0.85);
         }""", Base64.getEncoder().encodeToString(png));
     page.close();
-    String text = url.toString();
+    String text = Objects.requireNonNull(url).toString();
     return Base64.getDecoder().decode(text.substring(text.indexOf(',') + 1));
   }
 }

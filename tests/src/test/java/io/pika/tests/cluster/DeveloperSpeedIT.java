@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -155,7 +156,7 @@ final class DeveloperSpeedIT {
                   return performance.now() - start;
                 }""");
     assertThat(page.locator(".key-list li").first()).containsText("key:");
-    return ((Number) millis).longValue();
+    return ((Number) Objects.requireNonNull(millis)).longValue();
   }
 
   private void fill(int keys) throws IOException {

@@ -94,7 +94,7 @@ final class GuaranteesTest {
     if (SIZE_ASSUMPTION.matcher(String.join("\n", source.get().lines())).find()) {
       problems.add("assumes a larger run");
     }
-    return problems;
+    return List.copyOf(problems);
   }
 
   /** Does not initialize the class, whose static fields may prepare a cluster. */

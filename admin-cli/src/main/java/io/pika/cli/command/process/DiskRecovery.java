@@ -170,7 +170,7 @@ final class DiskRecovery {
         .map(table -> text(table, "prefix")).gather(Gatherers.windowFixed(PREFIXES_PER_CALL)).toList()) {
       api.order("POST", "/recovery", Map.of("tables", prefixes)).path("tables").forEach(tables::add);
     }
-    return tables;
+    return List.copyOf(tables);
   }
 
   private static boolean isDamaged(JsonNode table) {

@@ -105,7 +105,7 @@ public final class StoreMarking implements Workers.Work<String> {
       }
       Thread.sleep(NODE_POLL);
     }
-    return List.of();
+    return new ArrayList<>();
   }
 
   private static boolean isAlive(Term term, NodeRecord node) {

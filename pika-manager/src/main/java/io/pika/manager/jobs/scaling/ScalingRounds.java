@@ -47,7 +47,7 @@ public final class ScalingRounds {
   /** Call it once per {@link #INTERVAL}, with a monotonic time. */
   public List<Request> next(long nowMs) {
     if (term.reports().isOverloaded()) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<Request> requests = new ArrayList<>();
     Map<Integer, Tracked> updated = new HashMap<>();

@@ -50,7 +50,7 @@ public final class IdleTenants {
   /** The longest-idle tenants that free this many nodes, less those that running suspends will free. */
   public List<Holder> choose(int nodes) {
     if (nodes <= 0) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<Holder> holders = holders();
     long missing = nodes - holders.stream().filter(Holder::isSuspending).mapToLong(Holder::nodes).sum();

@@ -54,7 +54,7 @@ public final class ServerBalancer {
       transfers = List.of();
     }
     if (servers.isEmpty() || monotonicMs < dueMs) {
-      return List.of();
+      return new ArrayList<>();
     }
     dueMs = monotonicMs + INTERVAL_MS;
     List<Request> steps = new ArrayList<>(new StoragePlanner(state, statuses).rebalance());

@@ -70,11 +70,11 @@ public final class StoragePlanner {
   public List<PlacementRequest.AssignStorage> plan() {
     List<Integer> lost = state.serverless().storageNodes().stream().filter(this::mustHandOver).toList();
     if (lost.isEmpty()) {
-      return List.of();
+      return new ArrayList<>();
     }
     SortedMap<Integer, Integer> loads = loads();
     if (loads.isEmpty()) {
-      return List.of();
+      return new ArrayList<>();
     }
     Set<Integer> tables = new LinkedHashSet<>();
     state.serverless().assigned().stream()

@@ -122,7 +122,7 @@ final class Layouts {
   static List<Change> changes(StateView state, TableRecord before, List<SlotRange> ranges,
       Serverless serverless) {
     if (ranges.equals(before.ranges()) && serverless.equals(before.serverless())) {
-      return List.of();
+      return new ArrayList<>();
     }
     ComputeLayout layout = serverless.layout();
     List<ComputeLayout.Eviction> open = layout.evictions().stream()

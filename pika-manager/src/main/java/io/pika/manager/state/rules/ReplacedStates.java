@@ -155,7 +155,7 @@ public final class ReplacedStates {
   public static List<TableRecord> expiringWith(StateView state, TableRecord branch) {
     Lineage own = branch.details().lineage();
     if (own == null || own.replaced() || own.expiresAtMs() == 0) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<TableRecord> found = new ArrayList<>();
     Optional<TableRecord> next = previous(state, branch);

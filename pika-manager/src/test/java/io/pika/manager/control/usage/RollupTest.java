@@ -52,14 +52,17 @@ class RollupTest {
           cluster.runDay();
           reference.runDay();
           assertThat(cluster.metering.bytes()).isEqualTo(cluster.storedBytes()).isLessThanOrEqualTo(maxBytes);
-          if (day == 1) {
-            assertThat(cluster.alerts()).isEmpty();
-          } else if (day == 4) {
+          switch (day) {
+          case 1 -> assertThat(cluster.alerts()).isEmpty();
+          case 4 -> {
             assertThat(cluster.alerts()).containsExactly(Alert.Code.USAGE_NEARLY_FULL);
             assertThat(cluster.allRows()).isEqualTo(reference.allRows());
-          } else if (day == 7) {
+          }
+case 7 -> {
             assertThat(cluster.allRows()).isNotEqualTo(reference.allRows());
             assertSameTotals(cluster, reference, RollupTest::tableAndDay);
+          }
+          default -> {}
           }
         }
         assertSameTotals(cluster, reference, RollupTest::tableAndMonth);

@@ -65,7 +65,8 @@ class PostingBlocksTest {
   }
 
   private String word() {
-    return WORDS.get(Math.min(random.nextInt(WORDS.size()), random.nextInt(WORDS.size())));
+    int first = random.nextInt(WORDS.size());
+    return WORDS.get(Math.min(first, random.nextInt(WORDS.size())));
   }
 
   private String text() {

@@ -172,7 +172,7 @@ public final class TenantCluster {
       roles.put(pika.process(node.get("name").asString()).pid(), (id == leader ? "leader" : "follower")
           + (id == table.get("storageNode").asInt() ? "+storage" : ""));
     }
-    return roles;
+    return Map.copyOf(roles);
   }
 
   private Stream<JsonNode> nodes() {

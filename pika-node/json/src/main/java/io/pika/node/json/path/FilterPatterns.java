@@ -4,6 +4,7 @@ import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.pika.proxy.protocol.RefusalException;
+import java.util.Objects;
 
 /** Compiles the regular expressions of filters. RE2/J cannot be interrupted, so the work is bounded and paid for first. */
 final class FilterPatterns {
@@ -51,7 +52,7 @@ final class FilterPatterns {
     boolean sawBracket = false;
     for (Matcher found = CHARACTER.matcher(expression); found.find();) {
       String digits = found.group(1);
-      int last = digits == null ? found.group(2).codePointAt(0) : Integer.parseInt(digits, 16);
+      int last = digits == null ? Objects.requireNonNull(found.group(2)).codePointAt(0) : Integer.parseInt(digits, 16);
       int first = sawBracket && previous == '-' ? Math.min(beforePrevious, last) : last;
       if (first <= LAST_UNFOLDABLE && last >= FIRST_UNFOLDABLE) {
         throw new RefusalException("ERR the regular expression cannot ignore the case of U+1C80 to U+1C88");

@@ -68,11 +68,10 @@ final class IndexReport {
   private static Reply attribute(Field field) {
     IndexReport report = new IndexReport().text("identifier", field.identifier())
         .text("attribute", field.name()).text("type", field.type());
-    if (field.type() == Field.Type.TEXT) {
-      report.put("WEIGHT", Reply.doubleNumber(field.weight()));
-    } else if (field.type() == Field.Type.TAG) {
-      report.text("SEPARATOR", field.separator());
-    } else if (field.type() == Field.Type.VECTOR) {
+    switch (field.type()) {
+    case TEXT -> report.put("WEIGHT", Reply.doubleNumber(field.weight()));
+    case TAG -> report.text("SEPARATOR", field.separator());
+    case VECTOR -> {
       VectorSpec vector = field.vector();
       report.text("algorithm", vector.algorithm()).text("data_type", vector.encoding())
           .put("dim", Reply.of(vector.dimensions()))
@@ -81,6 +80,8 @@ final class IndexReport {
         report.put("M", Reply.of(vector.links())).put("ef_construction", Reply.of(vector.buildEffort()))
             .put("ef_runtime", Reply.of(vector.effort()));
       }
+    }
+    default -> {}
     }
     boolean impliesUnf = field.has(Field.Option.SORTABLE) && !field.isNormalized();
     Reply.Array flags = texts(Stream.of(Field.Option.values())

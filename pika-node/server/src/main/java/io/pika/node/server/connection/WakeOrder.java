@@ -112,7 +112,7 @@ public final class WakeOrder {
       accesses.put(Bytes.of(request.arg(position)),
           request.mayWrite() && !BlockingDispatcher.mayWait(request));
     }
-    return accesses;
+    return Map.copyOf(accesses);
   }
 
   /** Returns whether it can go at once. Only commands that arrive before the table is active are waited for, so that the line ends. */
@@ -147,7 +147,7 @@ public final class WakeOrder {
   private synchronized List<Turn> remove(Turn turn) {
     Line line = lines.get(turn.table);
     if (line == null || turn.keys.isEmpty()) {
-      return List.of();
+      return new ArrayList<>();
     }
     for (Object key : turn.keys) {
       line.byKey.computeIfPresent(key, (_, turns) -> {

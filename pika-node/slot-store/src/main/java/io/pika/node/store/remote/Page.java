@@ -193,6 +193,6 @@ final class Page {
       pieces.add(slice(low, cut));
       low = cut;
     }
-    return pieces;
+    return List.copyOf(pieces);
   }
 }

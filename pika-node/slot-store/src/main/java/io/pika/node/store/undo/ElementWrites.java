@@ -55,7 +55,7 @@ public final class ElementWrites {
   /** Returns their keys, and forgets all collections. */
   public List<byte[]> take() {
     if (opened == null) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<byte[]> keys = new ArrayList<>();
     for (Opened collection : opened.values()) {
