@@ -53,16 +53,17 @@ class RollupTest {
           reference.runDay();
           assertThat(cluster.metering.bytes()).isEqualTo(cluster.storedBytes()).isLessThanOrEqualTo(maxBytes);
           switch (day) {
-          case 1 -> assertThat(cluster.alerts()).isEmpty();
-          case 4 -> {
-            assertThat(cluster.alerts()).containsExactly(Alert.Code.USAGE_NEARLY_FULL);
-            assertThat(cluster.allRows()).isEqualTo(reference.allRows());
-          }
-case 7 -> {
-            assertThat(cluster.allRows()).isNotEqualTo(reference.allRows());
-            assertSameTotals(cluster, reference, RollupTest::tableAndDay);
-          }
-          default -> {}
+            case 1 -> assertThat(cluster.alerts()).isEmpty();
+            case 4 -> {
+              assertThat(cluster.alerts()).containsExactly(Alert.Code.USAGE_NEARLY_FULL);
+              assertThat(cluster.allRows()).isEqualTo(reference.allRows());
+            }
+            case 7 -> {
+              assertThat(cluster.allRows()).isNotEqualTo(reference.allRows());
+              assertSameTotals(cluster, reference, RollupTest::tableAndDay);
+            }
+            default -> {
+            }
           }
         }
         assertSameTotals(cluster, reference, RollupTest::tableAndMonth);

@@ -52,7 +52,9 @@ final class FilterPatterns {
     boolean sawBracket = false;
     for (Matcher found = CHARACTER.matcher(expression); found.find();) {
       String digits = found.group(1);
-      int last = digits == null ? Objects.requireNonNull(found.group(2)).codePointAt(0) : Integer.parseInt(digits, 16);
+      int last = digits == null
+          ? Objects.requireNonNull(found.group(2)).codePointAt(0)
+          : Integer.parseInt(digits, 16);
       int first = sawBracket && previous == '-' ? Math.min(beforePrevious, last) : last;
       if (first <= LAST_UNFOLDABLE && last >= FIRST_UNFOLDABLE) {
         throw new RefusalException("ERR the regular expression cannot ignore the case of U+1C80 to U+1C88");

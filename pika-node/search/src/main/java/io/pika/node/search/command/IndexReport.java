@@ -69,19 +69,20 @@ final class IndexReport {
     IndexReport report = new IndexReport().text("identifier", field.identifier())
         .text("attribute", field.name()).text("type", field.type());
     switch (field.type()) {
-    case TEXT -> report.put("WEIGHT", Reply.doubleNumber(field.weight()));
-    case TAG -> report.text("SEPARATOR", field.separator());
-    case VECTOR -> {
-      VectorSpec vector = field.vector();
-      report.text("algorithm", vector.algorithm()).text("data_type", vector.encoding())
-          .put("dim", Reply.of(vector.dimensions()))
-          .text("distance_metric", vector.metric());
-      if (vector.algorithm() == VectorSpec.Algorithm.HNSW) {
-        report.put("M", Reply.of(vector.links())).put("ef_construction", Reply.of(vector.buildEffort()))
-            .put("ef_runtime", Reply.of(vector.effort()));
+      case TEXT -> report.put("WEIGHT", Reply.doubleNumber(field.weight()));
+      case TAG -> report.text("SEPARATOR", field.separator());
+      case VECTOR -> {
+        VectorSpec vector = field.vector();
+        report.text("algorithm", vector.algorithm()).text("data_type", vector.encoding())
+            .put("dim", Reply.of(vector.dimensions()))
+            .text("distance_metric", vector.metric());
+        if (vector.algorithm() == VectorSpec.Algorithm.HNSW) {
+          report.put("M", Reply.of(vector.links())).put("ef_construction", Reply.of(vector.buildEffort()))
+              .put("ef_runtime", Reply.of(vector.effort()));
+        }
       }
-    }
-    default -> {}
+      default -> {
+      }
     }
     boolean impliesUnf = field.has(Field.Option.SORTABLE) && !field.isNormalized();
     Reply.Array flags = texts(Stream.of(Field.Option.values())
