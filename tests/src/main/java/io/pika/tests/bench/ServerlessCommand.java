@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 @Command(name = "serverless", mixinStandardHelpOptions = true, sortOptions = false, description = {
     "Measure the cluster of ./pika up --serverless: idle cost, create, wake, failover, reads and writes.",
     "The load goes to a tenant's encrypted database that was suspended and woken, beside a baseline build and Valkey 9.1 with appendfsync always.",
-    "The parts set, get and hset use 50 clients with pipelines of 16, set-p1 and get-p1 no pipelining, and set-single one client."}, footer = {
+    "The parts set, get and hset use 50 clients with pipelines of 16, set-p1 and get-p1 no pipelining, and set-single and get-single one client."}, footer = {
         "", "Examples:", "  ./pika bench serverless",
         "  ./pika bench serverless --on shared --parts wake --wakes 100 --no-baseline",
         "  ./pika bench serverless --on standalone --parts idle,set,get --no-baseline",
@@ -42,7 +42,7 @@ final class ServerlessCommand extends MeasuringCommand {
   /** Enough for a median. Each wake waits some seconds for a new pool process. */
   private static final int MAX_BASELINE_WAKES = 5;
 
-  @Option(names = "--parts", paramLabel = "PART", split = ",", defaultValue = "idle,create,failover,wake,set-single,set-p1,set,get-p1,get,hset,bullmq,bulk,uncached,after-wake", description = "What to measure. Default: ${DEFAULT-VALUE}.") private List<Part> parts = List
+  @Option(names = "--parts", paramLabel = "PART", split = ",", defaultValue = "idle,create,failover,wake,set-single,set-p1,set,get-single,get-p1,get,hset,bullmq,bulk,uncached,after-wake", description = "What to measure. Default: ${DEFAULT-VALUE}.") private List<Part> parts = List
       .of();
 
   @Option(names = "--on", paramLabel = "KIND", defaultValue = "dedicated", description = "dedicated, which is where auto runs a busy tenant; shared; or standalone. Default: ${DEFAULT-VALUE}.") private Deployment deployment = Deployment.DEDICATED;

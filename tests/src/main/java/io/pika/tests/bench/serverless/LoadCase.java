@@ -23,6 +23,7 @@ record LoadCase(Part part, String title, Traffic traffic, int writtenBytes, Goal
       new LoadCase(Part.SET_P1, "SET, 50 clients", Traffic.concurrent(SET), STRING_BYTES,
           new Goals(1.75, 0.4)),
       new LoadCase(Part.SET, "SET, P16", PIPELINED_SET, STRING_BYTES, new Goals(1.75, 0.5)),
+      new LoadCase(Part.GET_SINGLE, "GET, one client", Traffic.serial(GET), 0, Goals.NONE),
       new LoadCase(Part.GET_P1, "GET, 50 clients", Traffic.concurrent(GET), 0, Goals.NONE),
       new LoadCase(Part.GET, "GET, P16", Traffic.pipelined(GET), 0, new Goals(1, 0.7)),
       new LoadCase(Part.HSET, "HSET, P16", Traffic.pipelined("HSET h:{key} field {value}"),
