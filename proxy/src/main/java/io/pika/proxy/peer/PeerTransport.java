@@ -7,12 +7,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.local.LocalChannel;
-import io.netty.channel.local.LocalIoHandler;
 import io.netty.channel.local.LocalServerChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.ServerSocketChannel;
@@ -62,8 +60,7 @@ public record PeerTransport(EventLoopGroup group, Class<? extends SocketChannel>
 
   /** Loops for {@link #withinProcess}. Their threads are daemons. */
   public static EventLoopGroup startInProcess(int threads, String threadName) {
-    return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(threadName, true),
-        LocalIoHandler.newFactory());
+    return CallerRunsLoop.group(threads, new DefaultThreadFactory(threadName, true), System::nanoTime);
   }
 
   /** Where the connections of requests run. */
