@@ -147,6 +147,7 @@ public final class Spool implements AutoCloseable {
   }
 
   /** Ends writing. The result is valid until {@link #close}. */
+  @SuppressWarnings("MustBeClosedChecker") // The arena outlives this call.
   public ByteBuffer content() {
     if (file != null && mapping == null) {
       try (FileChannel written = file) {

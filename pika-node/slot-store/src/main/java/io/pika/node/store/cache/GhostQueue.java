@@ -23,6 +23,7 @@ final class GhostQueue implements AutoCloseable {
   }
 
   /** @param entries that the segment has */
+  @SuppressWarnings("MustBeClosedChecker") // The arena outlives this call.
   void add(int hash, int entries) {
     if (arena == null) {
       arena = Arena.ofShared();

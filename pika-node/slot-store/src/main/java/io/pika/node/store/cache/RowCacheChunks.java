@@ -63,6 +63,7 @@ final class RowCacheChunks implements AutoCloseable {
   }
 
   /** Returns its number. There must be fewer than the most. */
+  @SuppressWarnings("MustBeClosedChecker") // The arena outlives this call.
   int reserve() {
     int number = 0;
     while (memory[number] != 0) {

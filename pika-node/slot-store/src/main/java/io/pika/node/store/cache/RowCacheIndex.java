@@ -29,6 +29,7 @@ final class RowCacheIndex implements AutoCloseable {
   private int capacity;
   private int count;
 
+  @SuppressWarnings("MustBeClosedChecker") // The arena outlives this call.
   RowCacheIndex(ReclamationGuard looseReads, int capacity) {
     this.looseReads = looseReads;
     this.capacity = capacity;
@@ -142,6 +143,7 @@ final class RowCacheIndex implements AutoCloseable {
   }
 
   /** @param places at which it {@link #hasRoomAt has room} */
+  @SuppressWarnings("MustBeClosedChecker") // The arena outlives this call.
   void resize(int places) {
     Arena arenaBefore = arena;
     LongBuffer before = entries;

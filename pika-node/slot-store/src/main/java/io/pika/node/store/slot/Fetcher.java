@@ -232,7 +232,8 @@ public final class Fetcher implements AutoCloseable {
         span.order());
     LastMiss last = walks.get(walk);
     boolean isPaged = last != null && enough <= last.bytes
-        && Layout.ORDER.compare(start.array(), last.start.array()) * (span.ascends() ? 1 : -1) > 0;
+        && Integer.signum(Layout.ORDER.compare(start.array(), last.start.array()))
+            * (span.ascends() ? 1 : -1) > 0;
     long wanted = last != null && isPaged
         ? Math.max(enough, Math.min(PAGED_GROWTH * last.bytes, MAX_PAGED_BYTES))
         : enough;

@@ -266,10 +266,10 @@ public final class SlotRebuild {
   }
 
   private static boolean belongsBehind(byte @Nullable [] before, byte[] key) {
-    int order = before == null
-        ? Layout.ORDER.compare(key, Layout.DATA_FROM) + 1
-        : Layout.ORDER.compare(key, before);
-    return order > 0 && Layout.ORDER.compare(key, Layout.DATA_TO) < 0;
+    boolean isNext = before == null
+        ? Layout.ORDER.compare(key, Layout.DATA_FROM) >= 0
+        : Layout.ORDER.compare(key, before) > 0;
+    return isNext && Layout.ORDER.compare(key, Layout.DATA_TO) < 0;
   }
 
   private void write(EngineBatch batch) {
