@@ -81,7 +81,8 @@
     <nullaway.version>0.14.4</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.66.1</playwright.version>
-    <protobuf.version>4.37.1</protobuf.version>
+    <!-- 4.34 removes methods that pika-core's public message classes inherit; see ReleasedApiIT. -->
+    <protobuf.version>4.33.6</protobuf.version>
     <!-- protoc 4 would change the superclass of pika-core's public message classes. Runtime 4 also runs the code of 3.25. -->
     <protoc.version>3.25.9</protoc.version>
     <tink.version>1.24.0</tink.version>
