@@ -161,7 +161,7 @@ public final class Dispatcher {
     return passesChecks(connection.session(), request) ? keys.inFrame(connection, table, request) : null;
   }
 
-  /** The rule for every request that skips {@link #dispatch}: it runs in one slot, does not block, and no check could refuse it. */
+  /** The rule for {@link #inFrame} and {@link #follow}: the request runs in one slot, does not block, and no check could refuse it. */
   private boolean passesChecks(Session session, Request request) {
     Command command = request.command();
     SubCommand subCommand = request.subCommand();
