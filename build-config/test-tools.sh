@@ -16,17 +16,20 @@ install_minio() {
   command -v minio >/dev/null || conda_install minio-server "$user_cache/tools" minio "$1"
 }
 
+install_kvrocks() {
+  command -v kvrocks >/dev/null || conda_install kvrocks=2.14 "$user_cache/tools-kvrocks" kvrocks "$1"
+}
+
 # Takes the arguments of ./pika bench. Kvrocks is a download of 250 MB, so only a run that measures it installs it.
 install_for_bench() {
-  local kvrocks=$user_cache/tools-kvrocks
-  export PATH=$PATH:$kvrocks/bin
+  export PATH=$PATH:$user_cache/tools-kvrocks/bin
   [[ $# -gt 0 && ! " $* " =~ \ (-h|--help|-V|--version)\  ]] || return 0
   apt_install redis-server
   [[ $1 != search ]] || install_vector_rivals "$@"
   [[ $1 == beyond ]] || return 0
   install_minio "the cluster's cases"
   [[ $* != *--sides* || $* == *kvrocks* ]] || return 0
-  command -v kvrocks >/dev/null || conda_install kvrocks=2.14 "$kvrocks" kvrocks "the comparisons with Kvrocks"
+  install_kvrocks "the comparisons with Kvrocks"
 }
 
 # Takes the arguments of ./pika bench search.
@@ -47,6 +50,7 @@ install_for_long_suites() {
   apt_install python3-{redis,celery,rq,django-redis,flake8} ruby-sidekiq:sidekiq prometheus-redis-exporter faketime haproxy ${browser[@]+"${browser[@]}"}
   # Debian's nginx would start a web server.
   conda_install nginx=1.31 "$user_cache/tools-nginx" nginx "the tests with nginx"
+  install_kvrocks "the tests that move from and to Kvrocks"
   install_keycloak
   install_redis_py
   conda_install seaweedfs=4.18 "$user_cache/tools-stores" weed "the tests on SeaweedFS"

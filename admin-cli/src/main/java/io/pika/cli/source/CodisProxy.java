@@ -23,10 +23,10 @@ import java.util.zip.CRC32;
  *
  * @param servers the address of each slot's server, by slot
  */
-record CodisProxy(List<String> servers) {
+public record CodisProxy(List<String> servers) {
   private static final Duration REPLY = Duration.ofSeconds(60);
 
-  CodisProxy {
+  public CodisProxy {
     servers = List.copyOf(servers);
   }
 
@@ -58,6 +58,10 @@ record CodisProxy(List<String> servers) {
         .allMatch(info -> !info.field("redis_version").isEmpty() && info.field("pika_version").isEmpty())) {
       return List.of(new Shard(proxy, "", ServerInfo.join(infos), this));
     }
+    return serverShards(proxy);
+  }
+
+  List<Shard> serverShards(RedisAddress proxy) throws IOException {
     List<Shard> shards = new ArrayList<>();
     for (Map.Entry<String, StringJoiner> server : slotRanges().entrySet()) {
       shards.add(inspect(proxy, server.getKey(), server.getValue().toString()));
@@ -86,10 +90,13 @@ record CodisProxy(List<String> servers) {
         return new Shard(address, slots, new ServerInfo(connection.demand("INFO").text()), this);
       }
     } catch (IOException | IllegalArgumentException failure) {
-      throw new IOException("a Codis proxy cannot list the keys of Pika, and reading its server " + server
-          + " directly failed: " + failure.getMessage() + ". Run the import where the servers are reachable,"
-          + " or import each with its own password and --replace: "
-          + String.join(", ", slotRanges().keySet()), failure);
+      throw new IOException(
+          "a Codis proxy cannot list the keys of Pika or be followed, and reading its server " + server
+              + " directly failed: " + failure.getMessage()
+              + ". Run the import where the servers are reachable,"
+              + " or import each with its own password and --replace: "
+              + String.join(", ", slotRanges().keySet()),
+          failure);
     }
   }
 

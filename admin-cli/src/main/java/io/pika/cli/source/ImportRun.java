@@ -297,6 +297,17 @@ final class ImportRun implements AutoCloseable {
     return lanes == null ? null : lanes.reached();
   }
 
+  /** Nothing was written, so there is nothing to resume. */
+  void abandon() throws IOException {
+    if (keeper != null) {
+      keeper.close();
+      keeper = null;
+    }
+    if (stateFile != null) {
+      stateFile.delete();
+    }
+  }
+
   /** The import is complete. @param from where it went on, in words; empty: at the start */
   ImportResult end(String from) throws IOException {
     if (keeper != null) {

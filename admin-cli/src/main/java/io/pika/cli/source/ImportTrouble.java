@@ -4,7 +4,7 @@ package io.pika.cli.source;
 public final class ImportTrouble extends Exception {
   private static final long serialVersionUID = 1L;
 
-  ImportTrouble(String message) {
+  public ImportTrouble(String message) {
     super(message);
   }
 }

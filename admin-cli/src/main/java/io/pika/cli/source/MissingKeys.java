@@ -3,6 +3,7 @@ package io.pika.cli.source;
 import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.redis.RedisReply;
 import io.pika.cli.show.Cells;
+import io.pika.cli.transfer.LiveKeys;
 import io.pika.cli.transfer.Meter;
 import io.pika.cli.transfer.Omissions;
 import io.pika.cli.transfer.Place;
@@ -112,7 +113,7 @@ final class MissingKeys {
 
   private List<byte[]> chosen(List<byte[]> names) {
     return names.stream()
-        .filter(key -> !listing.isInternal(key) && listing.isOwned(key) && options.choice().takesKey(key))
+        .filter(key -> listing.isData(key) && options.choice().takesKey(key))
         .toList();
   }
 
@@ -148,7 +149,7 @@ final class MissingKeys {
 
   /** The import has reported these already. */
   private boolean isSkippedModule(RedisReply type) {
-    Kind kind = ScanImport.kind(type.text());
+    Kind kind = LiveKeys.kindOf(type.text());
     return !type.isError() && (kind == null || (kind.isModule() && options.skipModules()));
   }
 

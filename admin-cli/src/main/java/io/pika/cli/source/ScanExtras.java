@@ -4,7 +4,6 @@ import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.redis.RedisReply;
 import io.pika.cli.transfer.Choice;
 import io.pika.cli.transfer.FieldExpiry;
-import io.pika.cli.transfer.KeyTaker;
 import io.pika.cli.transfer.Tally;
 import io.pika.cli.transfer.ValueTaker;
 import io.pika.proxy.rdb.UnsupportedPart;
@@ -17,7 +16,13 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Copies or counts what a scan of keys and values does not show. For one thread. */
-final class ScanExtras {
+public final class ScanExtras {
+  /** Takes the code of function libraries. */
+  @FunctionalInterface
+  public interface LibraryTaker {
+    void library(byte[] code) throws IOException;
+  }
+
   /** Classic Pika stores a HyperLogLog as a string of one-byte registers without a header. */
   private static final int PIKA_REGISTERS = 1 << 17;
   private static final int PIKA_MAX_RANK = 16;
@@ -28,7 +33,7 @@ final class ScanExtras {
   private final Tally tally;
   private boolean mayExpireFields;
 
-  ScanExtras(ServerInfo info, Tally tally) {
+  public ScanExtras(ServerInfo info, Tally tally) {
     this.info = info;
     this.tally = tally;
     // Field expiry came with Redis 7.4. Valkey reports 7.2 in every version.
@@ -36,7 +41,7 @@ final class ScanExtras {
         && !info.field("redis_version").matches("([1-6]|7\\.0)\\..*");
   }
 
-  void countOtherDatabases(Choice choice) {
+  public void countOtherDatabases(Choice choice) {
     if (info.text().isEmpty()) {
       tally.note("the source refuses INFO, so keys of other databases are not counted");
     }
@@ -47,7 +52,7 @@ final class ScanExtras {
     });
   }
 
-  void copyFunctions(RedisConnection source, KeyTaker taker) throws IOException {
+  public void copyFunctions(RedisConnection source, LibraryTaker taker) throws IOException {
     String count = info.field("number_of_libraries");
     if (count.equals("0") || info.isClassicPika() || info.field("redis_version").matches("[1-6]\\..*")) {
       return;
@@ -109,14 +114,14 @@ final class ScanExtras {
   }
 
   /** Names a string of classic Pika that looks like a HyperLogLog. Its hash function differs, so it cannot be converted. */
-  void checkPikaString(byte[] key, byte[] value) throws IOException {
+  public void checkPikaString(byte[] key, byte[] value) throws IOException {
     if (value.length == PIKA_REGISTERS
         && IntStream.range(0, value.length).allMatch(i -> value[i] >= 0 && value[i] <= PIKA_MAX_RANK)) {
       tally.leftOut("HyperLogLogs of Pika (not convertible; copied as plain strings)", 1, Tally.shown(key));
     }
   }
 
-  static boolean isUnknownCommand(RedisReply error) {
+  public static boolean isUnknownCommand(RedisReply error) {
     return error.text().toLowerCase(Locale.ROOT).matches(".*unknown (or unsupported )?command.*");
   }
 

@@ -8,7 +8,6 @@ import io.pika.cli.transfer.LiveKeys;
 import io.pika.cli.transfer.Place;
 import io.pika.cli.transfer.Tally;
 import io.pika.cli.transfer.ValueTaker;
-import io.pika.proxy.protocol.Command;
 import io.pika.proxy.rdb.DamagedException;
 import io.pika.proxy.rdb.IgnoredValue;
 import io.pika.proxy.rdb.Payload;
@@ -22,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Imports a server that runs and takes no replicas, key by key: small ones by {@code DUMP}, others and those of servers
@@ -79,7 +77,7 @@ final class ScanImport {
       KeyTaker taker = run.keys();
       extras.countOtherDatabases(options.choice());
       RedisReply probe = client.ask(connection -> {
-        extras.copyFunctions(connection, taker);
+        extras.copyFunctions(connection, taker::library);
         return connection.call("PEXPIRETIME", "0");
       });
       tellsInstants = !probe.isError() || probe.text().startsWith("MOVED");
@@ -178,7 +176,7 @@ final class ScanImport {
     for (byte[] name : wanted) {
       RedisReply type = connection.read();
       RedisReply expiry = connection.read();
-      Kind kind = kind(type.text());
+      Kind kind = LiveKeys.kindOf(type.text());
       if (kind != null) {
         if (expiry.isError()) {
           run.tally().leftOut("expiry times that the source refuses to report", 1, Tally.shown(name));
@@ -192,7 +190,7 @@ final class ScanImport {
       }
     }
     for (Seen key : seen) {
-      connection.send(ascii(sizeCommand(key.kind)), key.name);
+      connection.send(ascii(LiveKeys.sizeCommand(key.kind)), key.name);
     }
     connection.flush();
     for (Seen key : seen) {
@@ -268,24 +266,6 @@ final class ScanImport {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");
     }
-  }
-
-  private static String sizeCommand(Kind kind) {
-    return switch (kind) {
-      case STRING -> "STRLEN";
-      case LIST -> "LLEN";
-      case SET -> "SCARD";
-      case HASH -> "HLEN";
-      case ZSET -> "ZCARD";
-      case STREAM -> "XLEN";
-      case JSON, BLOOM -> Command.EXISTS.redisName();
-    };
-  }
-
-  /** The kind for a reply to TYPE; null for none, or an unsupported module's. */
-  static @Nullable Kind kind(String type) {
-    // Classic Pika calls a stream "streams".
-    return type.equalsIgnoreCase("streams") ? Kind.STREAM : Kind.named(type);
   }
 
   private static byte[] ascii(String text) {

@@ -59,20 +59,28 @@ public final class ServerImport implements AutoCloseable {
     this.expiry = expiry;
   }
 
+  /** Throws {@link ReplicationRefusedException} if the source is to be followed and refuses. */
   public ImportResult run(RedisAddress source) throws IOException, ImportTrouble, InterruptedException {
     List<Shard> shards = Shard.discover(source);
     boolean codis = shards.getFirst().codis() != null;
-    if (codis && reading.following != Following.SNAPSHOT) {
-      throw new IOException("a Codis proxy cannot be followed; stop the writers and import it without"
-          + " --follow or --until-caught-up");
-    }
     for (Shard shard : shards) {
       ImportRun run = new ImportRun(options, tally, meter.addPart(), expiry, shard.suffix());
       runs.put(shard, run);
       run.begin((reading.scan ? "scan of " : "replica of ") + source
           + (shard.isClustered() ? " slots " + shard.slots() : "") + ", " + options.choice().database());
     }
-    transferAll();
+    try {
+      transferAll();
+    } catch (ReplicationRefusedException refused) {
+      if (runs.values().stream().anyMatch(run -> run.start() != null || run.reached() != null)) {
+        throw new IOException("the source refuses replication part of the way: " + refused.getMessage(),
+            refused);
+      }
+      for (ImportRun run : runs.values()) {
+        run.abandon();
+      }
+      throw refused;
+    }
     ImportResult result = end();
     meter.finishCopy();
     if (shards.getFirst().isClustered()) {
@@ -196,13 +204,14 @@ public final class ServerImport implements AutoCloseable {
         ReplicaImport replica = new ReplicaImport(run, shard.address(), reading.following, reading.stopped);
         replica.transfer();
         infoAtStop.put(shard, replica.infoAtStop());
+        if (options.dryRun() && reading.following != Following.SNAPSHOT) {
+          tally.note("method: replication, which replays every write in order");
+          tally.note("limit: if the source's backlog does not cover an outage, the import must start again");
+        }
         return;
       } catch (ReplicationRefusedException refused) {
         if (reading.following != Following.SNAPSHOT) {
-          throw new IOException(
-              "the source refuses replication, so it cannot be followed: " + refused.getMessage()
-                  + " (without --follow it is read by SCAN)",
-              refused);
+          throw refused;
         }
         reading.hints
             .accept("the source refuses replication (" + refused.getMessage() + "); it is read by SCAN");

@@ -14,12 +14,15 @@ import java.util.stream.Collectors;
  *
  * @param text empty if it refused
  */
-record ServerInfo(String text) {
+public record ServerInfo(String text) {
+  /** Stands for a server that is known to serve one of our own tables. */
+  public static final ServerInfo TABLE = new ServerInfo("pika_version:any\r\nredis_mode:standalone\r\n");
+
   /** Redis writes {@code db0:keys=1}; classic Pika writes a line per type, {@code db0 Strings_keys=1}. */
   private static final Pattern KEYSPACE = Pattern.compile("(?m)^db(\\d{1,9})[: ]\\w*keys=(\\d{1,18})");
   private static final Pattern EXPIRES = Pattern.compile("(?m)^db(\\d{1,9}):keys=\\d+,expires=(\\d{1,18})");
 
-  static ServerInfo read(RedisConnection connection) throws IOException {
+  public static ServerInfo read(RedisConnection connection) throws IOException {
     RedisReply reply = connection.call("INFO");
     return new ServerInfo(reply.isError() ? "" : reply.text());
   }
@@ -30,7 +33,7 @@ record ServerInfo(String text) {
   }
 
   /** Empty if the source does not report it. */
-  String field(String name) {
+  public String field(String name) {
     return text.lines().filter(line -> line.startsWith(name + ":"))
         .map(line -> line.substring(name.length() + 1)).findFirst().orElse("");
   }
@@ -48,7 +51,7 @@ record ServerInfo(String text) {
   }
 
   /** Of all databases on one of our own nodes, where a login can choose the table without its number. */
-  long expiringKeys(long database) {
+  public long expiringKeys(long database) {
     boolean all = !field("pika_version").isEmpty();
     return EXPIRES.matcher(text).results().filter(line -> all || Long.parseLong(line.group(1)) == database)
         .mapToLong(line -> Long.parseLong(line.group(2))).sum();
@@ -63,8 +66,15 @@ record ServerInfo(String text) {
         : 0;
   }
 
+  /** One of our own nodes or gateways. */
+  public boolean isTable() {
+    return !field("pika_version").isEmpty() && !isClassicPika();
+  }
+
+  public boolean isKvrocks() { return !field("kvrocks_version").isEmpty(); }
+
   /** The C++ Pika. Our own nodes report a pika_version too, but also a redis_mode. */
-  boolean isClassicPika() {
+  public boolean isClassicPika() {
     return !field("pika_version").isEmpty() && field("redis_mode").isEmpty();
   }
 }

@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param slots its hash slots in a Redis Cluster or in Codis, as ascending ranges; empty for a server or proxy that has all keys
  * @param codis null unless this is a Codis proxy, or a server that was found through one
  */
-record Shard(RedisAddress address, String slots, ServerInfo info, @Nullable CodisProxy codis) {
+public record Shard(RedisAddress address, String slots, ServerInfo info, @Nullable CodisProxy codis) {
   private static final Duration REPLY = Duration.ofSeconds(60);
   private static final int CLUSTER_SLOTS = 16384;
 
   /** The server itself, or every master of its Redis Cluster, or the servers that a Codis proxy cannot scan; in slot order. */
-  static List<Shard> discover(RedisAddress seed) throws IOException {
+  public static List<Shard> discover(RedisAddress seed) throws IOException {
     try (RedisConnection connection = RedisConnection.open(seed, REPLY)) {
       ServerInfo info = ServerInfo.read(connection);
       boolean clustered = info.field("cluster_enabled").equals("1");
@@ -49,6 +49,13 @@ record Shard(RedisAddress address, String slots, ServerInfo info, @Nullable Codi
       }
       return List.of(new Shard(seed, "", info, null));
     }
+  }
+
+  /** The same, but never a proxy. */
+  public static List<Shard> discoverServers(RedisAddress seed) throws IOException {
+    List<Shard> shards = discover(seed);
+    CodisProxy codis = shards.getFirst().codis();
+    return codis != null && shards.getFirst().isCodisProxy() ? codis.serverShards(seed) : shards;
   }
 
   /** Reveals a cluster to a user who may only read keys. */
@@ -94,7 +101,7 @@ record Shard(RedisAddress address, String slots, ServerInfo info, @Nullable Codi
     }
   }
 
-  RedisAddress address(long database) {
+  public RedisAddress address(long database) {
     return address.withDatabase(database == 0 ? null : Long.toString(database));
   }
 
@@ -114,7 +121,7 @@ record Shard(RedisAddress address, String slots, ServerInfo info, @Nullable Codi
 
   boolean isCodisProxy() { return codis != null && !isClustered(); }
 
-  boolean isClustered() { return !slots.isEmpty(); }
+  public boolean isClustered() { return !slots.isEmpty(); }
 
   /** Tells this shard's state file and marks from those of the others. */
   String suffix() {

@@ -64,7 +64,7 @@ public final class FieldExpiry {
     return reply.isError() && reply.text().matches("(?s).*(needs feature level|unknown command).*");
   }
 
-  static byte[][] command(byte[] key, byte[] field, long expireAtMs) {
+  public static byte[][] command(byte[] key, byte[] field, long expireAtMs) {
     return new byte[][]{ascii("HPEXPIREAT"), key, Numbers.format(expireAtMs), ascii("FIELDS"), ascii("1"),
         field};
   }

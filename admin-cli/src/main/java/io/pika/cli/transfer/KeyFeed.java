@@ -41,7 +41,20 @@ public final class KeyFeed implements KeyTaker {
   public enum Staging {
     HASH_TAG,
     /** For range tables: the name sorts directly after the key. */
-    SUFFIX
+    SUFFIX;
+
+    public byte[] temporaryName(byte[] key) {
+      return switch (this) {
+        case HASH_TAG -> SlotTags.beside(key, OWN_NAMES, Fingerprint.of(key));
+        case SUFFIX -> ByteBuffer.allocate(key.length + 1 + OWN_NAMES.length()).put(key).put((byte) 0)
+            .put(ascii(OWN_NAMES)).array();
+      };
+    }
+
+    public static boolean isTemporary(byte[] key) {
+      String name = new String(key, StandardCharsets.ISO_8859_1);
+      return name.startsWith(OWN_NAMES + "{") || name.endsWith("\0" + OWN_NAMES);
+    }
   }
 
   public KeyFeed(Lanes lanes, RedisAddress table, Tally tally, Existing existing, DeferredExpiry expiry,
@@ -62,12 +75,16 @@ public final class KeyFeed implements KeyTaker {
   @Override
   public void library(byte[] code) throws IOException {
     try (RedisConnection connection = RedisConnection.open(table, REPLY)) {
-      RedisReply reply = connection.call(ascii("FUNCTION"), ascii("LOAD"), ascii("REPLACE"), code);
-      if (reply.isError()) {
-        tally.refused("FUNCTION LOAD", reply.text());
-      } else {
-        tally.note("function library " + reply.text() + " was loaded");
-      }
+      loadLibrary(connection, code, tally);
+    }
+  }
+
+  public static void loadLibrary(RedisConnection connection, byte[] code, Tally tally) throws IOException {
+    RedisReply reply = connection.call(ascii("FUNCTION"), ascii("LOAD"), ascii("REPLACE"), code);
+    if (reply.isError()) {
+      tally.refused("FUNCTION LOAD", reply.text());
+    } else {
+      tally.note("function library " + reply.text() + " was loaded");
     }
   }
 
@@ -101,11 +118,7 @@ public final class KeyFeed implements KeyTaker {
   /** A key whose value comes piece by piece. */
   Pieces pieces(byte[] name, Kind kind, long expireAtMs) throws IOException {
     flush(null);
-    byte[] own = switch (staging) {
-      case HASH_TAG -> SlotTags.beside(name, OWN_NAMES, Fingerprint.of(name));
-      case SUFFIX -> ByteBuffer.allocate(name.length + 1 + OWN_NAMES.length()).put(name).put((byte) 0)
-          .put(ascii(OWN_NAMES)).array();
-    };
+    byte[] own = staging.temporaryName(name);
     return new Pieces(new TargetKey(name, own, kind, expireAtMs), lanes.nextLane());
   }
 

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class Lane implements AutoCloseable {
   private static final Duration REPLY = Duration.ofSeconds(60);
   private static final Duration PATIENCE = Duration.ofSeconds(60);
-  /** Errors that pass by themselves. */
-  private static final Set<String> PASSING = Set.of("LOADING", "TRYAGAIN", "CLUSTERDOWN", "MASTERDOWN",
-      "IOERR",
-      "MISCONF", "READONLY", "BUSY");
   private static final byte[] MULTI = word("MULTI");
   private static final byte[] EXEC = word("EXEC");
   private static final byte[] LLEN = word("LLEN");
@@ -75,7 +70,7 @@ final class Lane implements AutoCloseable {
       return readAll(open, left, again);
     } catch (RedisTrouble refused) {
       close();
-      if (isPassing(refused.getMessage())) {
+      if (Patience.isPassing(refused.getMessage())) {
         return refused;
       }
       throw refused;
@@ -99,7 +94,7 @@ final class Lane implements AutoCloseable {
         continue;
       }
       RedisReply reply = outcome(open, step);
-      if (reply instanceof Err(String text) && isPassing(text)) {
+      if (reply instanceof Err(String text) && Patience.isPassing(text)) {
         passing = new RedisTrouble("the table replied: " + text);
       } else {
         each.remove();
@@ -217,10 +212,6 @@ final class Lane implements AutoCloseable {
       connection = open;
     }
     return open;
-  }
-
-  static boolean isPassing(@Nullable String error) {
-    return error != null && PASSING.contains(error.split(" ", 2)[0]);
   }
 
   private static byte[] word(String text) {

@@ -51,7 +51,29 @@ public final class LiveKeys {
 
   /** Null: there is no such key, or its type is not known here. */
   public @Nullable Kind kind(byte[] key) throws IOException {
-    return Kind.named(connection.call(ascii("TYPE"), key).text());
+    return kindOf(connection.call(ascii("TYPE"), key).text());
+  }
+
+  /** The kind for a reply to TYPE; null for none, or an unsupported one. Classic Pika says "streams", and Kvrocks has "bitmap". */
+  public static @Nullable Kind kindOf(String type) {
+    return switch (type) {
+      case "streams" -> Kind.STREAM;
+      case "bitmap" -> Kind.STRING;
+      default -> Kind.named(type);
+    };
+  }
+
+  /** The command that counts a value's bytes or elements. */
+  public static String sizeCommand(Kind kind) {
+    return switch (kind) {
+      case STRING -> "STRLEN";
+      case LIST -> "LLEN";
+      case SET -> "SCARD";
+      case HASH -> "HLEN";
+      case ZSET -> "ZCARD";
+      case STREAM -> "XLEN";
+      case JSON, BLOOM -> Command.EXISTS.redisName();
+    };
   }
 
   /** Hands out the value as it is now; if it changes meanwhile, pieces of both. */
@@ -149,6 +171,11 @@ public final class LiveKeys {
     Map<String, RedisReply> facts = map(demand(ascii("XINFO"), ascii("STREAM"), key));
     to.facts(new Facts(length, idOf(facts, "last-generated-id"), Id.ZERO, idOf(facts, "max-deleted-entry-id"),
         facts.containsKey("entries-added") ? facts.get("entries-added").number() : length));
+    readGroups(key, to);
+  }
+
+  /** Hands out only a stream's groups, with their pending entries and consumers. */
+  public void readGroups(byte[] key, Sink to) throws IOException {
     if (!readsGroups) {
       return;
     }

@@ -66,7 +66,7 @@ final class LogLane {
     RedisReply reply = open.read();
     RedisReply marked = open.read();
     if (reply instanceof Err(String text)) {
-      if (Lane.isPassing(text)) {
+      if (Patience.isPassing(text)) {
         putOff = step;
         return new RedisTrouble("the table replied: " + text);
       }
@@ -86,7 +86,7 @@ final class LogLane {
     for (Iterator<byte[][]> each = step.commands().iterator(); each.hasNext();) {
       byte[][] command = each.next();
       if (open.read() instanceof Err(String text)) {
-        if (Lane.isPassing(text)) {
+        if (Patience.isPassing(text)) {
           passing = new RedisTrouble("the table replied: " + text);
         } else {
           tally.refused(name(command), text);

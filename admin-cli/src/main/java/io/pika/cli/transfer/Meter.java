@@ -1,8 +1,11 @@
 package io.pika.cli.transfer;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** How far the reading is, for whoever shows it. Safe for all threads. */
 public final class Meter {
@@ -14,6 +17,7 @@ public final class Meter {
   private final AtomicLong expiryChecks = new AtomicLong();
   private final List<Meter> parts = new CopyOnWriteArrayList<>();
   private volatile boolean copyFinished;
+  private volatile @Nullable Supplier<Lag> lag;
 
   /** A meter for one shard, whose figures are included in this one's. */
   public Meter addPart() {
@@ -68,6 +72,15 @@ public final class Meter {
 
   public void lagBytes(long lag) {
     lagBytes.set(lag);
+  }
+
+  /** The source is followed by its changed keys. The supplier is called from other threads. */
+  public void follow(Supplier<Lag> current) {
+    lag = current;
+  }
+
+  public Optional<Lag> lag() {
+    return Optional.ofNullable(lag).map(Supplier::get);
   }
 
   /** Keys that the final passes over the table have visited. */

@@ -1,6 +1,7 @@
 package io.pika.cli.transfer;
 
 import io.pika.proxy.rdb.RdbFile;
+import java.util.List;
 
 /** How far a source was read: all that comes before it is in the table. */
 public sealed interface Place {
@@ -22,4 +23,16 @@ public sealed interface Place {
    * @param cursor as the source gave it
    */
   record InScan(long part, String cursor) implements Place {}
+
+  /**
+   * Following changed keys. Unlike the other places it promises nothing about the table, which is compared after a resume.
+   *
+   * @param feeds the checkpoint of each server's feed
+   * @param keepsExtraKeys the table had keys of its own at the start
+   */
+  record InChanges(List<String> feeds, boolean keepsExtraKeys) implements Place {
+    public InChanges {
+      feeds = List.copyOf(feeds);
+    }
+  }
 }

@@ -106,6 +106,8 @@ public record StateFile(Path path) {
         node.put("in", "log").put("offset", offset).put("database", database);
       case Place.InScan(long part, String cursor) ->
         node.put("in", "scan").put("part", part).put("cursor", cursor);
+      case Place.InChanges(List<String> feeds, boolean keepsExtraKeys) ->
+        feeds.forEach(node.put("in", "changes").put("keepsExtraKeys", keepsExtraKeys).putArray("feeds")::add);
     }
     Path next = path.resolveSibling(path.getFileName() + ".new");
     Files.write(next, JSON.writeValueAsBytes(node));
@@ -127,6 +129,8 @@ public record StateFile(Path path) {
           node.path("database").asLong()));
       case "log" -> new Place.InLog(node.path("offset").asLong(), node.path("database").asLong());
       case "scan" -> new Place.InScan(node.path("part").asLong(), node.path("cursor").asString());
+      case "changes" -> new Place.InChanges(node.path("feeds").valueStream().map(JsonNode::asString).toList(),
+          node.path("keepsExtraKeys").asBoolean());
       default -> null;
     };
   }

@@ -17,7 +17,7 @@ import java.util.function.LongConsumer;
  * A stream as commands, those that Redis writes when it rewrites its log. No command can say when a consumer was last seen,
  * so that is lost.
  */
-final class StreamWrites implements StreamDump.Sink {
+public final class StreamWrites implements StreamDump.Sink {
   /** Stands for the key's name, which is not known yet. */
   private static final byte[] KEY = {};
 
@@ -29,12 +29,12 @@ final class StreamWrites implements StreamDump.Sink {
   private PendingList pending = new PendingList();
 
   /** @param account hears of the bytes of each command */
-  StreamWrites(LongConsumer account) {
+  public StreamWrites(LongConsumer account) {
     this.account = account;
   }
 
   /** The commands so far, for the key of that name; they are forgotten here. */
-  List<byte[][]> take(byte[] key) {
+  public List<byte[][]> take(byte[] key) {
     for (byte[][] command : commands) {
       for (int i = 1; i < command.length; i++) {
         command[i] = command[i] == KEY ? key : command[i];
@@ -94,6 +94,10 @@ final class StreamWrites implements StreamDump.Sink {
         number(pending.deliveredAtMs[at]), ascii("RETRYCOUNT"), number(pending.deliveries[at]),
         ascii("FORCE"), ascii("JUSTID"), ascii("KEEPREF")));
     return true;
+  }
+
+  public void delete(Id id) {
+    add(List.of(ascii("XDEL"), KEY, text(id)));
   }
 
   private void add(List<byte[]> words) {

@@ -43,13 +43,13 @@ public final class Tally {
     this.onRefusal = onRefusal;
   }
 
-  private void stopIfAsked(String refusal) throws RedisTrouble {
+  public void stopIfAsked(String refusal) throws RedisTrouble {
     if (onRefusal == OnRefusal.STOP) {
       throw new RedisTrouble(refusal);
     }
   }
 
-  synchronized void written(Kind kind) {
+  public synchronized void written(Kind kind) {
     written.merge(kind, 1L, Long::sum);
     keys++;
   }

@@ -29,11 +29,19 @@ public final class ValueDigest implements RdbValue, StreamDump.Sink {
   private static final int OWNED = 6;
 
   private final Fingerprint fingerprint = new Fingerprint();
+  private boolean ignoresJsonOrder;
   private long elements;
   private long sum;
   private long fieldExpirySum;
   private byte[] group = {};
   private byte[] consumer = {};
+
+  /** A digest to which the order of a JSON object's members does not matter. */
+  public static ValueDigest ignoringJsonOrder() {
+    ValueDigest digest = new ValueDigest();
+    digest.ignoresJsonOrder = true;
+    return digest;
+  }
 
   public long elements() {
     return elements;
@@ -72,8 +80,13 @@ public final class ValueDigest implements RdbValue, StreamDump.Sink {
   private void json(byte[] text) {
     try (JsonParser parser = JsonMapper.shared().createParser(text)) {
       for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-        item((token.isNumeric() ? Double.toString(parser.getDoubleValue()) : parser.getString())
-            .getBytes(StandardCharsets.UTF_8));
+        byte[] word = (token.isNumeric() ? Double.toString(parser.getDoubleValue()) : parser.getString())
+            .getBytes(StandardCharsets.UTF_8);
+        if (ignoresJsonOrder) {
+          field(parser.streamReadContext().pathAsPointer().toString().getBytes(StandardCharsets.UTF_8), word);
+        } else {
+          item(word);
+        }
       }
     } catch (JacksonException malformed) {
       string(text);

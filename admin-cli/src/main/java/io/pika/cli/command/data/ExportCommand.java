@@ -7,6 +7,9 @@ import io.pika.cli.command.ManagerOptions;
 import io.pika.cli.command.OutputOptions;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.export.RdbDownload;
+import io.pika.cli.mirror.MirrorOptions;
+import io.pika.cli.redis.Connector;
+import io.pika.cli.redis.RedisAddress;
 import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.redis.RedisReply;
 import io.pika.cli.redis.RedisTrouble;
@@ -14,6 +17,8 @@ import io.pika.cli.shell.Conversation;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Progress;
 import io.pika.cli.show.Screen;
+import io.pika.cli.transfer.OnRefusal;
+import io.pika.cli.transfer.Tally;
 import io.pika.proxy.rdb.FieldTtls;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,11 +35,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "export", mixinStandardHelpOptions = true, description = {
-    "Save a table as an RDB file that Redis 7.0 or later loads.",
-    "The table stays online, and each slot is a snapshot. The file is replaced only when the export is complete."}, footer = {
-        "", "Examples:", "  ./pika export shop shop.rdb",
-        "  ./pika export shop shop.rdb --node redis://10.0.0.5:9221 --user reader",
-        "", "See docs/import.md for consistency and permissions."})
+    "Save a table as an RDB file, or copy it to a running Redis, Valkey, Kvrocks or Pika.",
+    "The table stays online. A file holds a snapshot of each slot, and is replaced only when the export is complete."
+        + " An export to a server needs a serverless table, and resumes when the command is repeated."}, footer = {
+            "", "Examples:", "  ./pika export shop shop.rdb",
+            "  ./pika export shop shop.rdb --node redis://10.0.0.5:9221 --user reader",
+            "  ./pika export shop redis://old:6379 --follow --replace",
+            "", "See docs/import.md for consistency and permissions."})
 public final class ExportCommand implements Callable<Integer> {
   /** A node sends nothing while it counts the nodes of a large list or stream. */
   private static final Duration SILENCE_TIMEOUT = Duration.ofMinutes(15);
@@ -49,8 +56,9 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Parameters(index = "0", paramLabel = "TABLE", description = "Name of the table, or a redis://, rediss:// or pika:// URL.") private String table = "";
 
-  @Parameters(index = "1", paramLabel = "FILE", description = "The RDB file to write.") private Path file = Path
-      .of("");
+  @Parameters(index = "1", paramLabel = "TARGET", description = "The RDB file to write, or a server: redis://[user:password@]host:port[/db].") private String destination = "";
+
+  @Mixin private final ServerExport server = new ServerExport();
 
   @Option(names = "--password", paramLabel = "PASSWORD", description = "The password. It is saved in the shell history; prefer --password-file.") private @Nullable String password;
 
@@ -66,8 +74,36 @@ public final class ExportCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException, ApiException {
     Libraries.quiet();
     Screen screen = output.screen(surroundings);
-    download(target(), screen).show(screen, source().label(), file);
+    if (destination.contains("://") || (server.isUsed() && RedisAddress.isAddress(destination))) {
+      return exportToServer(screen);
+    }
+    if (server.isUsed()) {
+      throw new ParameterException(manager.command.commandLine(),
+          "--follow, --replace, --dry-run, --verify, --rate, --state and --target-* need a server as the target: redis://host:port");
+    }
+    Path file = Path.of(destination);
+    download(target(file), screen).show(screen, source().label(), file);
     return ExitCode.OK;
+  }
+
+  private int exportToServer(Screen screen) throws IOException, InterruptedException, ApiException {
+    RedisAddress address;
+    MirrorOptions options;
+    try {
+      address = server.address(destination, surroundings);
+      options = server.options(noFieldTtls ? FieldTtls.DROP : FieldTtls.KEEP);
+    } catch (IllegalArgumentException wrong) {
+      throw new ParameterException(manager.command.commandLine(), wrong.getMessage());
+    }
+    try (Conversation conversation = source().connect(password)) {
+      Tally tally = new Tally(OnRefusal.GO_ON);
+      conversation.connected().replyTimeout(Connector.REPLY_TIMEOUT);
+      List<String> indexes = searchIndexes(conversation.connected());
+      if (indexes != null) {
+        indexes.forEach(index -> tally.skipped().add("search index definitions", 1, index));
+      }
+      return server.run(conversation, source().label(), address, options, screen, tally);
+    }
   }
 
   private TableLogin source() {
@@ -117,7 +153,7 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   /** The final rename must not replace a device, a pipe or a symbolic link. */
-  private Path target() throws IOException {
+  private Path target(Path file) throws IOException {
     Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
     if (file.toString().equals("-") || (Files.exists(target) && !Files.isRegularFile(target))) {
       throw new ParameterException(manager.command.commandLine(), file + " is not a regular file");

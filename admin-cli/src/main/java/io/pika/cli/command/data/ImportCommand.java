@@ -4,8 +4,10 @@ import io.pika.cli.command.ExitCode;
 import io.pika.cli.command.Libraries;
 import io.pika.cli.command.OutputOptions;
 import io.pika.cli.command.Surroundings;
+import io.pika.cli.feed.FeedChoice;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.Ports;
+import io.pika.cli.mirror.MirrorImport;
 import io.pika.cli.redis.RedisAddress;
 import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Screen;
@@ -14,6 +16,7 @@ import io.pika.cli.source.Following;
 import io.pika.cli.source.ImportOptions;
 import io.pika.cli.source.ImportResult;
 import io.pika.cli.source.ImportTrouble;
+import io.pika.cli.source.ReplicationRefusedException;
 import io.pika.cli.source.ServerImport;
 import io.pika.cli.transfer.Choice;
 import io.pika.cli.transfer.DeferredExpiry;
@@ -42,7 +45,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(name = "import", mixinStandardHelpOptions = true, sortOptions = false, description = {
-    "Import data from Redis, Valkey, Pika or Codis into a table.",
+    "Import data from Redis, Valkey, Kvrocks, Pika or Codis into a table.",
     "Repeat the command to resume an interrupted import. The exit code is 1 if data could not be imported or"
         + " verification found a difference. Values are verified for a random sample of keys."}, footer = {
             "", "Examples:",
@@ -82,7 +85,7 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--skip-existing", description = "Keep keys that exist in the table. Logged commands still apply to them.") boolean skip;
   }
 
-  @Option(names = "--dry-run", description = "Check the source and count its keys by type, without writing.") private boolean dryRun;
+  @Option(names = "--dry-run", description = "Check the source and count its keys by type, without writing. With --follow, also name the method and its limits.") private boolean dryRun;
 
   @Option(names = "--workers", paramLabel = "N", defaultValue = "4", description = "Number of connections to the table, from 1 to 64. Default: ${DEFAULT-VALUE}.") private int workers;
 
@@ -90,11 +93,15 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Option(names = "--verify", paramLabel = "N|N%", defaultValue = "1000", description = "Number or percentage of keys whose values are compared. 0 turns verification off. Default: ${DEFAULT-VALUE}.") private String verify = "1000";
 
-  @Option(names = "--follow", description = "Replicate the source's writes until Ctrl-C.") private boolean follow;
+  @Option(names = "--follow", description = "Follow the source's writes until Ctrl-C, by replication if it allows that.") private boolean follow;
 
-  @Option(names = "--until-caught-up", description = "Replicate the source's writes until the lag is zero.") private boolean untilCaughtUp;
+  @Option(names = "--until-caught-up", description = "Follow the source's writes until the lag is zero.") private boolean untilCaughtUp;
 
   @Option(names = "--scan", description = "Read the source with SCAN instead of replication.") private boolean scan;
+
+  @Option(names = "--feed", paramLabel = "FEED", description = "Follow without replication, and learn of changed keys from 'notifications' or 'monitor'. Default: the first that the source offers.") private FeedChoice.@Nullable Method feed;
+
+  @Option(names = "--enable-notifications", description = "If the source is followed without replication, turn on its keyspace notifications until the import ends.") private boolean enableNotifications;
 
   @Option(names = "--rate", paramLabel = "KEYS", defaultValue = "0", description = "Maximum keys per second for scanning and verifying a server. Default: no limit.") private long rate;
 
@@ -131,19 +138,15 @@ public final class ImportCommand implements Callable<Integer> {
     long began = System.nanoTime();
     try (Stop stop = new Stop(screen, following, remaining::describe);
         ImportWatch watch = new ImportWatch(screen, tally, meter)) {
-      ImportResult result;
-      if (isServer()) {
-        ServerImport.Reading reading = new ServerImport.Reading(following, scan, rate, stop,
-            surroundings.screen()::hint);
-        try (ServerImport server = new ServerImport(options, reading, tally, meter, expiry)) {
-          result = server.run(sourceAddress());
-        }
-      } else {
-        result = new FileImport(options, tally, meter, expiry).run(surroundings.in());
-      }
+      ImportResult result = isServer()
+          ? importServer(options,
+              new ServerImport.Reading(following, scan, rate, stop, surroundings.screen()::hint),
+              remaining)
+          : new FileImport(options, tally, meter, expiry).run(surroundings.in());
       checkDefaultDatabase(result);
       watch.close();
-      new ImportReport(options, result, System.nanoTime() - began).show(screen);
+      new ImportReport(new ImportReport.Subject(source, "table", options.table(), dryRun), result,
+          System.nanoTime() - began).show(screen);
       return result.isGood() ? ExitCode.OK : ExitCode.FAILED;
     } catch (ImportTrouble trouble) {
       screen.hint("pika: " + trouble.getMessage());
@@ -156,14 +159,35 @@ public final class ImportCommand implements Callable<Integer> {
     }
   }
 
+  /** Follows by replication if the source allows it, and otherwise by its changed keys. */
+  private ImportResult importServer(ImportOptions options, ServerImport.Reading reading, RemainingWork work)
+      throws IOException, ImportTrouble, InterruptedException {
+    RedisAddress address = sourceAddress();
+    MirrorImport mirror = new MirrorImport(options, reading, new FeedChoice(feed, enableNotifications),
+        work.tally(),
+        work.meter());
+    if (reading.following() != Following.SNAPSHOT && (scan || feed != null || mirror.isNeeded(address))) {
+      return mirror.run(address);
+    }
+    try (
+        ServerImport server = new ServerImport(options, reading, work.tally(), work.meter(), work.expiry())) {
+      return server.run(address);
+    } catch (ReplicationRefusedException refused) {
+      reading.hints().accept("the source refuses replication (" + refused.getMessage() + ")");
+    }
+    return mirror.run(address);
+  }
+
   private Following following() {
     if (!isServer() && (follow || untilCaughtUp || scan || rate != 0)) {
       throw usage(
           "--follow, --until-caught-up, --scan and --rate need a server as the source: redis://host:port");
     }
-    if (scan && (follow || untilCaughtUp)) {
-      surroundings.screen().hint("--scan reads the source once and does not follow later writes");
-      return Following.SNAPSHOT;
+    if ((feed != null || enableNotifications) && !follow && !untilCaughtUp) {
+      throw usage("--feed and --enable-notifications need --follow or --until-caught-up");
+    }
+    if (feed == FeedChoice.Method.MONITOR && enableNotifications) {
+      throw usage("--feed monitor does not use notifications; leave out --enable-notifications");
     }
     return untilCaughtUp ? Following.UNTIL_CAUGHT_UP : follow ? Following.UNTIL_STOPPED : Following.SNAPSHOT;
   }
@@ -197,13 +221,14 @@ public final class ImportCommand implements Callable<Integer> {
     if (workers < 1 || workers > LANES_MAX) {
       throw usage("--workers must be from 1 to " + LANES_MAX);
     }
-    boolean share = verify.endsWith("%");
-    double amount = number(share ? verify.substring(0, verify.length() - 1) : verify, "--verify");
-    if (amount < 0 || share && amount > 100 || amount > Integer.MAX_VALUE) {
-      throw usage("--verify is " + verify + "; it must be a number of keys, or up to 100%");
+    VerifyOption sample;
+    try {
+      sample = VerifyOption.parse(verify);
+    } catch (IllegalArgumentException wrong) {
+      throw usage(String.valueOf(wrong.getMessage()));
     }
-    return new ImportOptions(source, address(), choice(), existing(), dryRun, workers, state,
-        share ? 0 : (int) amount, share ? amount / 100 : 0, skipModules);
+    return new ImportOptions(source, address(), choice(), existing(), dryRun, workers, state, sample.keys(),
+        sample.share(), skipModules);
   }
 
   private Optional<Existing> existing() {
@@ -235,14 +260,6 @@ public final class ImportCommand implements Callable<Integer> {
       throw usage("--db is " + chosen + "; it must be a database number, or all");
     }
     return OptionalLong.of(Long.parseLong(chosen));
-  }
-
-  private double number(String text, String option) {
-    try {
-      return Double.parseDouble(text);
-    } catch (NumberFormatException none) {
-      throw usage(option + " is " + text + "; it must be a number");
-    }
   }
 
   private RedisAddress address() throws IOException {

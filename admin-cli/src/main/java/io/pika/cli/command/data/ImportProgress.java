@@ -1,6 +1,7 @@
 package io.pika.cli.command.data;
 
 import io.pika.cli.show.Cells;
+import io.pika.cli.transfer.Lag;
 import io.pika.cli.transfer.Meter;
 import io.pika.cli.transfer.Tally;
 import java.time.Duration;
@@ -24,6 +25,22 @@ final class ImportProgress {
   }
 
   String line(double seconds) {
+    return meter.lag().map(this::followingLine).orElseGet(() -> readingLine(seconds));
+  }
+
+  private String followingLine(Lag lag) {
+    String scanned = lag.phase() == Lag.Phase.FOLLOWING
+        ? ""
+        : Cells.count(lag.scannedKeys(), "keys") + " scanned, ";
+    return String.format(Locale.ROOT, "%s, %s%,d written, %,d pending, lag %.1f s", lag.phase().word(),
+        scanned,
+        tally.keys(), lag.pendingKeys(), (double) lag.millis() / 1000)
+        + (lag.differentKeys() == 0
+            ? ""
+            : ", " + Cells.count(lag.differentKeys(), "keys") + " cannot be copied");
+  }
+
+  private String readingLine(double seconds) {
     if (meter.expiryChecks() > 0) {
       return "finishing, " + Cells.count(meter.expiryChecks(), "keys") + " checked";
     }
@@ -62,9 +79,15 @@ final class ImportProgress {
 
   String json(double seconds) {
     return String.format(Locale.ROOT,
-        "{\"seconds\":%.1f,\"bytes\":%d,\"totalBytes\":%d,\"keys\":%d,\"commands\":%d,\"lagBytes\":%d,\"percent\":%d}",
+        "{\"seconds\":%.1f,\"bytes\":%d,\"totalBytes\":%d,\"keys\":%d,\"commands\":%d,\"lagBytes\":%d,\"percent\":%d%s}",
         seconds, meter.bytes(), meter.totalBytes(), tally.keys(), tally.commands(), meter.lagBytes(),
-        percent(meter.fraction()));
+        percent(meter.fraction()), meter.lag().map(ImportProgress::lagFields).orElse(""));
+  }
+
+  private static String lagFields(Lag lag) {
+    return String.format(Locale.ROOT,
+        ",\"phase\":\"%s\",\"scannedKeys\":%d,\"pendingKeys\":%d,\"differentKeys\":%d,\"lagMs\":%d",
+        lag.phase().word(), lag.scannedKeys(), lag.pendingKeys(), lag.differentKeys(), lag.millis());
   }
 
   /** -1 if unknown. */

@@ -1,9 +1,9 @@
 package io.pika.cli.command.data;
 
+import io.pika.cli.redis.RedisAddress;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Screen;
-import io.pika.cli.source.ImportOptions;
 import io.pika.cli.source.ImportResult;
 import io.pika.cli.transfer.Tally;
 import java.util.List;
@@ -20,12 +20,15 @@ final class ImportReport {
   private static final double NANOS = 1e9;
   private static final Pattern WITH_LOGIN = Pattern.compile("^(\\w+://|(?=[^/]*:\\d))[^/]*@");
 
-  private final ImportOptions options;
+  /** @param targetNoun what the report calls the target */
+  record Subject(String source, String targetNoun, RedisAddress target, boolean dryRun) {}
+
+  private final Subject subject;
   private final ImportResult result;
   private final double seconds;
 
-  ImportReport(ImportOptions options, ImportResult result, long nanos) {
-    this.options = options;
+  ImportReport(Subject subject, ImportResult result, long nanos) {
+    this.subject = subject;
     this.result = result;
     this.seconds = nanos / NANOS;
   }
@@ -43,12 +46,12 @@ final class ImportReport {
     String kinds = tally.byKind().entrySet().stream()
         .map(each -> number(each.getValue()) + " " + each.getKey().name().toLowerCase(Locale.ROOT))
         .collect(Collectors.joining(", "));
-    screen.say((options.dryRun() ? "found " : "") + Cells.count(tally.keys(), "keys")
-        + (options.dryRun() ? "" : String.format(Locale.ROOT, " written in %.1f s", seconds))
+    screen.say((subject.dryRun() ? "found " : "") + Cells.count(tally.keys(), "keys")
+        + (subject.dryRun() ? "" : String.format(Locale.ROOT, " written in %.1f s", seconds))
         + (kinds.isEmpty() ? "" : ": " + kinds));
     if (tally.commands() > 0) {
       screen.say(
-          Cells.count(tally.commands(), "logged commands") + (options.dryRun() ? " to replay" : " replayed"));
+          Cells.count(tally.commands(), "logged commands") + (subject.dryRun() ? " to replay" : " replayed"));
     }
     left(screen, tally.existingKeys(), "already in the table, left unchanged");
     left(screen, tally.expiredKeys(), "already expired");
@@ -62,9 +65,10 @@ final class ImportReport {
         .say(command + " refused " + Cells.count(count, "times") + ": " + tally.refusal(command)));
     listed(screen, tally.failedKeys(), tally.failures(), "keys refused by the table");
     if (!result.from().isEmpty()) {
-      screen.say("resumed from " + result.from() + "; an earlier run imported the data before it");
+      screen.say("resumed from " + result.from() + "; an earlier run copied the data before it");
     }
-    tally.mismatches().forEach(each -> screen.say("the table differs from the source by " + each.describe()));
+    tally.mismatches().forEach(
+        each -> screen.say("the " + subject.targetNoun() + " differs from the source by " + each.describe()));
     if (result.compared() > 0 && tally.mismatches().isEmpty()) {
       screen.say(Cells.count(result.compared(), "keys") + " compared with the source: "
           + (result.different().isEmpty()
@@ -91,9 +95,9 @@ final class ImportReport {
   private ObjectNode json() {
     Tally tally = result.tally();
     ObjectNode node = JSON.createObjectNode();
-    node.put("source", WITH_LOGIN.matcher(options.source()).replaceFirst("$1"))
-        .put("table", options.table().toString()).put("dryRun",
-            options.dryRun());
+    node.put("source", WITH_LOGIN.matcher(subject.source()).replaceFirst("$1"))
+        .put(subject.targetNoun(), subject.target().toString()).put("dryRun",
+            subject.dryRun());
     node.put("seconds", seconds).put("keys", tally.keys()).put("commands", tally.commands());
     ObjectNode kinds = node.putObject("keysByType");
     tally.byKind().forEach((kind, keys) -> kinds.put(kind.name().toLowerCase(Locale.ROOT), keys));

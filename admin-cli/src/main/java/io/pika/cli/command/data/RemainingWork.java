@@ -20,6 +20,10 @@ record RemainingWork(ImportOptions options, Tally tally, Meter meter, DeferredEx
     if (meter.isCopyFinished()) {
       return "the copy has ended and the expiry times are set, but the table is not verified";
     }
+    if (meter.lag().isPresent()) {
+      return "the table may lack changes and is not verified. Before clients use it, run the same command to resume;"
+          + " with --until-caught-up it ends by itself";
+    }
     StringJoiner left = new StringJoiner(", ");
     left.add(meter.lagBytes() < 0
         ? "reading the rest of the source"
