@@ -13,7 +13,10 @@ public interface LocalMembers {
   /** Like {@link Wal#read}, but empty whenever no local member has these bytes. Only the leader can tell why. */
   ByteBuffer read(int group, int table, long offset);
 
-  /** Hands a command to the local member. Null unless that is the group's only one, as in a standalone server. */
+  /**
+   * Hands a command to the local member. Null unless that is the group's only one, as in a standalone server. An append may be written and
+   * synced on this thread, which must not be interrupted.
+   */
   default @Nullable CompletableFuture<WalReply> execute(WalExecuteRequest request) {
     return null;
   }

@@ -1,5 +1,6 @@
 package io.pika.node.wal.disk;
 
+import io.pika.node.wal.state.MemberId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -7,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -23,12 +25,8 @@ public final class RaftFiles {
 
   /** Passes on every entry of the log in order, committed or not. The consumer may throw {@link UncheckedIOException}. */
   public static void readLog(MemberDirectory member, Consumer<LogEntryProto> entries) throws IOException {
-    List<LogSegmentPath> segments = Directories
-        .list(member.raft().resolve("current"), "log_(\\d+-|inprogress_)\\d+").stream()
-        .map(LogSegmentPath::matchLogSegment).sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
-        .toList();
     try {
-      for (LogSegmentPath segment : segments) {
+      for (LogSegmentPath segment : segments(member.raft())) {
         LogSegment.readSegmentFile(segment.getPath().toFile(), segment.getStartEnd(), SizeInBytes.ONE_MB,
             CorruptionPolicy.EXCEPTION, null, entries);
       }
@@ -37,17 +35,46 @@ public final class RaftFiles {
     }
   }
 
-  /** Makes a directory that holds only a snapshot the sole voter of its group. The vote file comes last: until then it is no member. */
-  public static void makeSoleVoter(MemberDirectory member, TermIndex snapshot) throws IOException {
-    Path current = member.raft().resolve("current");
+  /** In the order of their entries. */
+  static List<LogSegmentPath> segments(Path raft) throws IOException {
+    return Directories.list(raft.resolve("current"), "log_(\\d+-|inprogress_)\\d+").stream()
+        .map(LogSegmentPath::matchLogSegment).sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
+        .toList();
+  }
+
+  /** The stored term, if the member has led and its stored configuration has no other voter. */
+  public static OptionalLong termOfSoleVoter(MemberDirectory member) throws IOException {
+    Path configuration = member.raft().resolve("current/raft-meta.conf");
+    long term = member.isFormatted() ? RaftMetadata.termOf(Files.readAllBytes(member.voteFile())) : 0;
+    return term > 0 && Files.exists(configuration)
+        && namesOnly(LogEntryProto.parseFrom(Files.readAllBytes(configuration)), member.id())
+            ? OptionalLong.of(term)
+            : OptionalLong.empty();
+  }
+
+  /** Whether a configuration entry has this voter and no other. */
+  public static boolean namesOnly(LogEntryProto entry, MemberId voter) {
+    RaftConfigurationProto configuration = entry.getConfigurationEntry();
+    return configuration.getOldPeersCount() == 0 && configuration.getPeersCount() == 1
+        && configuration.getPeers(0).getId().toStringUtf8().equals(voter.toString());
+  }
+
+  /** The configuration entry of a group that has only this member. */
+  public static LogEntryProto soleVoterEntry(MemberDirectory member, TermIndex position) {
     RaftPeer self = RaftPeer.newBuilder().setId(member.id().toString()).build();
-    Files.write(current.resolve("raft-meta.conf"),
-        LogEntryProto.newBuilder().setTerm(snapshot.getTerm()).setIndex(snapshot.getIndex())
-            .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(self.getRaftPeerProto()))
-            .build()
-            .toByteArray());
+    return LogEntryProto.newBuilder().setTerm(position.getTerm()).setIndex(position.getIndex())
+        .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(self.getRaftPeerProto())).build();
+  }
+
+  /**
+   * Makes a directory whose snapshot or log ends at this position the sole voter of its group. The vote file comes last: until then it is no
+   * member.
+   */
+  public static void makeSoleVoter(MemberDirectory member, TermIndex last) throws IOException {
+    Path current = member.raft().resolve("current");
+    Files.write(current.resolve("raft-meta.conf"), soleVoterEntry(member, last).toByteArray());
     Path vote = Files.writeString(current.resolve("raft-meta.tmp"),
-        "term=" + snapshot.getTerm() + "\nvotedFor=\n");
+        "term=" + last.getTerm() + "\nvotedFor=\n");
     Directories.syncTree(member.path());
     Directories.sync(member.wal());
     Files.move(vote, member.voteFile(), StandardCopyOption.ATOMIC_MOVE);

@@ -74,7 +74,7 @@ public final class RaftMetadata {
   }
 
   /** -1 if the content is incomplete. */
-  private static long termOf(byte[] content) throws IOException {
+  static long termOf(byte[] content) throws IOException {
     Properties stored = new Properties();
     stored.load(new ByteArrayInputStream(content));
     return stored.containsKey("votedFor") ? Long.parseLong(stored.getProperty("term", "-1")) : -1;

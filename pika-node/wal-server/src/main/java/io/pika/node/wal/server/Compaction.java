@@ -3,7 +3,7 @@ package io.pika.node.wal.server;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Decides when a member takes a snapshot, which lets Ratis purge its log. An idle member takes none. One thread. */
+/** Decides when a member takes a snapshot, which lets it purge its log. An idle member takes none. One thread. */
 public final class Compaction {
   private static final long LOG_BYTES = 64L << 20;
   /** Ratis keeps an index of all unpurged entries on the heap. */
@@ -13,13 +13,27 @@ public final class Compaction {
   /** A new snapshot restarts a transfer of the old one, so the log may grow this many times larger during a transfer. */
   private static final int TRANSFER_FACTOR = 16;
 
-  private final RatisHost<?> member;
+  private final Host member;
   private final Duration interval;
   private long draftedNanos = System.nanoTime();
   private long draftedBytes;
   private long cleanedBelow = -1;
 
-  public Compaction(RatisHost<?> member, Duration interval) {
+  /** The member whose log is compacted. */
+  public interface Host {
+    HostedStateMachine machine();
+
+    boolean isVoter();
+
+    boolean isSendingSnapshot();
+
+    /** Has the drafted snapshot published and the log purged, now or soon. */
+    void requestSnapshot() throws IOException;
+
+    void deleteOldSnapshots() throws IOException;
+  }
+
+  public Compaction(Host member, Duration interval) {
     this.member = member;
     this.interval = interval;
   }
@@ -35,7 +49,7 @@ public final class Compaction {
 
   /** Publishes a tick after drafting, so that a follower that is slightly behind still finds its entries in the log. */
   public void tick(long maxBytes, long maxEntries) throws IOException {
-    if (member.isJoining() || !member.voters().contains(member.id())) {
+    if (!member.isVoter()) {
       // Ratis closes a member that is being removed, and deadlocks if a snapshot request arrives meanwhile.
       return;
     }
@@ -53,9 +67,9 @@ public final class Compaction {
   }
 
   private boolean isDue(long maxBytes, long maxEntries) {
-    long entries = member.info().getLastAppliedIndex() - Math.max(0, member.machine().snapshotIndex());
+    long entries = member.machine().appliedIndex() - Math.max(0, member.machine().snapshotIndex());
     long fill = Math.max(entries / maxEntries, (member.machine().appliedBytes() - draftedBytes) / maxBytes);
-    if (member.rpc().isSendingSnapshot()) {
+    if (member.isSendingSnapshot()) {
       return fill >= TRANSFER_FACTOR;
     }
     return entries > 0 && (fill > 0 || System.nanoTime() - draftedNanos >= interval.toNanos());

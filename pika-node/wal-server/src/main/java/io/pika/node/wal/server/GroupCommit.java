@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A caller that finds no entry in flight proposes its own, and the thread that applies it completes the replies, so a lone command
  * is handed to no other thread. The group's thread proposes what had to wait, because Ratis completes entries under its own locks. It
  * also watches for {@linkplain CommitWait stalled entries}.
+ *
+ * <p>A {@link SoleMember} commits on the proposing thread. Callers that must not wait for the disk therefore use {@link #enqueue}.
  */
 final class GroupCommit implements AutoCloseable {
   static final int MAX_QUEUED_BYTES = 16 << 20;
@@ -27,6 +29,7 @@ final class GroupCommit implements AutoCloseable {
   private static final int OVERHEAD_BYTES = 1024;
 
   private final Function<List<WalCommand>, CompletableFuture<List<WalReply>>> raft;
+  private final Commits commits;
   private final WalMetrics metrics;
   private final Thread thread;
   /** The monitor guards the fields below. */
@@ -38,6 +41,11 @@ final class GroupCommit implements AutoCloseable {
   /** The thread would not notice in time if a new entry stalled. */
   private boolean asleep;
   private boolean closed;
+
+  /** When a proposed entry is committed. */
+  enum Commits {
+    LATER, BEFORE_RETURNING
+  }
 
   private record Proposal(WalCommand command, int bytes, CompletableFuture<WalReply> reply) {}
 
@@ -52,29 +60,44 @@ final class GroupCommit implements AutoCloseable {
   }
 
   GroupCommit(int group, Function<List<WalCommand>, CompletableFuture<List<WalReply>>> raft,
-      WalMetrics metrics) {
+      Commits commits, WalMetrics metrics) {
     this.raft = raft;
+    this.commits = commits;
     this.metrics = metrics;
     thread = Thread.ofPlatform().daemon().name("wal-commit-" + group).start(this::run);
   }
 
-  /** Does not wait for a disk or a peer. The future never fails: an unknown outcome is an UNAVAILABLE reply. */
+  /** Proposes on this thread if no entry is in flight. The future never fails: an unknown outcome is an UNAVAILABLE reply. */
   CompletableFuture<WalReply> submit(Share share, WalCommand command) {
-    Proposal proposal = new Proposal(command, command.getSerializedSize() + OVERHEAD_BYTES,
-        new CompletableFuture<>());
+    CompletableFuture<WalReply> reply;
     Entry own;
     synchronized (this) {
-      if (closed) {
-        return CompletableFuture.completedFuture(WalGroupService.unavailable(""));
-      }
-      if (!queue.offer(share, proposal)) {
-        metrics.rejected();
-        return CompletableFuture.completedFuture(WalGroupService.unavailable("its commit queue is full"));
-      }
-      own = inFlight == null ? begin() : null;
+      reply = offer(share, command);
+      own = inFlight == null && !reply.isDone() ? begin() : null;
     }
     if (own != null) {
       propose(own);
+    }
+    return reply;
+  }
+
+  /** Like {@link #submit}, but leaves the proposing to the group's thread. */
+  synchronized CompletableFuture<WalReply> enqueue(Share share, WalCommand command) {
+    if (inFlight == null) {
+      notifyAll();
+    }
+    return offer(share, command);
+  }
+
+  private synchronized CompletableFuture<WalReply> offer(Share share, WalCommand command) {
+    if (closed) {
+      return CompletableFuture.completedFuture(WalGroupService.unavailable(""));
+    }
+    Proposal proposal = new Proposal(command, command.getSerializedSize() + OVERHEAD_BYTES,
+        new CompletableFuture<>());
+    if (!queue.offer(share, proposal)) {
+      metrics.rejected();
+      return CompletableFuture.completedFuture(WalGroupService.unavailable("its commit queue is full"));
     }
     return proposal.reply();
   }
@@ -154,7 +177,9 @@ final class GroupCommit implements AutoCloseable {
         return () -> propose(next);
       }
       long waitNanos;
-      if (entry == null) {
+      if (commits == Commits.BEFORE_RETURNING) {
+        waitNanos = Long.MAX_VALUE;
+      } else if (entry == null) {
         asleep = !active;
         active = false;
         waitNanos = asleep ? Long.MAX_VALUE : commitWait.stallNanos();

@@ -58,8 +58,9 @@ final class GroupSupervisor {
     static final Intervals DEFAULT = new Intervals(Duration.ofMillis(500), Duration.ofSeconds(30));
   }
 
-  private record Running(MemberDirectory directory, RaftMember member, WalGroupService service,
-      @Nullable SoleMember sole, Membership membership, Compaction compaction, DroppedTables dropped) {}
+  /** The membership is null for a sole member. */
+  private record Running(MemberDirectory directory, WalMember member, WalGroupService service,
+      @Nullable Membership membership, Compaction compaction, DroppedTables dropped) {}
 
   GroupSupervisor(int id, WalServer.Options options, RaftTransport transport, WalMetrics metrics,
       Intervals intervals) {
@@ -92,9 +93,10 @@ final class GroupSupervisor {
     List<String> problems = new ArrayList<>();
     status().map(WalGroupStatus::getError).filter(text -> !text.isEmpty()).ifPresent(problems::add);
     Running now = running;
-    if (now != null && (now.member().isLeader() || now.member().leader() == 0)) {
+    if (now != null && now.member() instanceof RaftMember member
+        && (member.isLeader() || member.leader() == 0)) {
       for (int node : options.topology().config().walGroup(id).map(WalGroup::members).orElse(List.of())) {
-        String why = now.member().rpc().error(node);
+        String why = member.rpc().error(node);
         if (why != null) {
           problems.add("node " + node + " is unavailable: " + why);
         }
@@ -205,10 +207,9 @@ final class GroupSupervisor {
     if (directory == null) {
       return;
     }
-    RaftMember member;
+    WalMember member;
     try {
-      member = new RaftMember(directory, group.founders(), transport,
-          Objects.requireNonNullElse(options.reserve(), DiskReserve.NONE));
+      member = open(directory, group);
     } catch (IOException | RuntimeException failure) {
       if (failedStarts++ == 0) {
         firstFailedStartNanos = System.nanoTime();
@@ -225,34 +226,37 @@ final class GroupSupervisor {
       throw failure;
     }
     failedStarts = 0;
-    DiskReserve reserve = options.reserve();
-    SoleMember sole = reserve == null ? null : new SoleMember(reserve);
-    WalGroupService service = new WalGroupService(id, member, sole, metrics, options.topology(),
+    WalGroupService service = new WalGroupService(id, member, metrics, options.topology(),
         options.tableLimitBytes());
-    running = new Running(directory, member, service, sole, new Membership(member, transport),
+    running = new Running(directory, member, service,
+        member instanceof RaftMember raft ? new Membership(raft, transport) : null,
         new Compaction(member, intervals.snapshot()),
         new DroppedTables(id, options.topology(), member.machine()));
   }
 
+  private WalMember open(MemberDirectory directory, WalGroup group) throws IOException {
+    DiskReserve reserve = options.reserve();
+    Optional<SoleMember> sole = reserve == null
+        ? Optional.empty()
+        : SoleMember.open(directory, group, options.topology(), reserve);
+    return sole.isPresent() ? sole.get() : new RaftMember(directory, group.founders(), transport);
+  }
+
   private void maintain(Running now, WalGroup group) throws IOException {
-    RaftMember member = now.member();
+    switch (now.member()) {
+      case RaftMember member -> maintain(now, member, group);
+      case SoleMember member -> maintainAlone(now, member, group);
+    }
+  }
+
+  private void maintain(Running now, RaftMember member, WalGroup group) throws IOException {
     if (!group.members().contains(options.self()) && isRemoved(member, group)) {
       stopMember();
       now.directory().delete();
       LOG.info("WAL group {}: this node was removed and has deleted its copy", id);
       return;
     }
-    Throwable failure = member.machine().failure();
-    SoleMember sole = now.sole();
-    if (failure != null && sole != null && sole.isCurrent()) {
-      restartWhenThereIsSpace(now, sole, group, failure);
-      return;
-    }
-    if (failure != null || !now.directory().isFormatted()) {
-      stopMember();
-      throw new IOException(failure == null ? now.directory().path() + " has disappeared" : describe(failure),
-          failure);
-    }
+    stopIfBroken(now, member.machine().failure());
     if (!member.info().isAlive()) {
       // Ratis closes a member that finds itself outside the configuration.
       stopMember();
@@ -261,33 +265,52 @@ final class GroupSupervisor {
     }
     member.syncTerm();
     now.dropped().recheck();
-    now.service().refresh(sole == null ? options.directory().toFile().getUsableSpace() : sole.freeBytes());
+    now.service().refresh(options.directory().toFile().getUsableSpace());
     if (member.isLeader()) {
       lead(now, group);
     } else if (member.leader() != 0) {
       member.rpc().forgetErrors();
     }
-    if (sole == null) {
-      now.compaction().tick();
-    } else {
-      maintainAlone(now, sole);
+    now.compaction().tick();
+  }
+
+  private void stopIfBroken(Running now, @Nullable Throwable failure) throws IOException {
+    if (failure != null || !now.directory().isFormatted()) {
+      stopMember();
+      throw new IOException(failure == null ? now.directory().path() + " has disappeared" : describe(failure),
+          failure);
     }
   }
 
-  private void maintainAlone(Running now, SoleMember sole) throws IOException {
-    sole.observe(now.member());
+  private void maintainAlone(Running now, SoleMember member, WalGroup group) throws IOException {
+    Throwable failure = member.machine().failure();
+    if (failure != null) {
+      restartWhenThereIsSpace(now, member.space(), group, failure);
+      return;
+    }
+    stopIfBroken(now, null);
+    now.dropped().recheck();
+    now.service().refresh(member.space().freeBytes());
+    dropTables(now);
+    member.writeCommitHint();
     Objects.requireNonNull(options.reserve()).refill();
     if (!now.service().isDiskLow()) {
       now.compaction().tick();
-    } else if (sole.hasWorkingSpace()) {
+    } else if (member.space().hasWorkingSpace()) {
       now.compaction().tickUrgently();
     }
   }
 
+  private static void dropTables(Running now) {
+    for (WalCommand command : now.dropped().commands()) {
+      var _ = now.service().execute(command);
+    }
+  }
+
   /** Until then the failed member serves leases and reads. */
-  private void restartWhenThereIsSpace(Running now, SoleMember sole, WalGroup group, Throwable failure)
+  private void restartWhenThereIsSpace(Running now, ReservedSpace space, WalGroup group, Throwable failure)
       throws IOException {
-    if (sole.mayRestart()) {
+    if (space.mayRestart()) {
       LOG.warn("WAL group {}: restarting its member, which has failed: {}", id, describe(failure));
       stopMember();
       startMember(group);
@@ -298,11 +321,9 @@ final class GroupSupervisor {
 
   /** What fails here is tried again on the next tick. */
   private void lead(Running now, WalGroup group) throws IOException {
-    for (WalCommand command : now.dropped().commands()) {
-      var _ = now.service().execute(command);
-    }
+    dropTables(now);
     int wanted = transferee.getAndSet(0);
-    if (now.membership().reconcile(group)) {
+    if (Objects.requireNonNull(now.membership()).reconcile(group)) {
       // Ratis notices that a newcomer has caught up only when it acknowledges an entry.
       var _ = now.member().propose(List.of());
     } else if (now.service().isDiskLow() || wanted != 0) {
@@ -369,10 +390,9 @@ final class GroupSupervisor {
 
   private void transferLeadership(IntPredicate isEligible) {
     Running now = running;
-    if (now == null || !now.member().isLeader()) {
+    if (now == null || !(now.member() instanceof RaftMember member) || !member.isLeader()) {
       return;
     }
-    RaftMember member = now.member();
     Optional<MemberId> transferee = member.voters().stream()
         .filter(voter -> voter.node() != options.self() && member.rpc().error(voter.node()) == null)
         .filter(voter -> isEligible.test(voter.node()))

@@ -147,6 +147,11 @@ public abstract class HostedStateMachine extends BaseStateMachine {
     return snapshot == null ? -1 : snapshot.getIndex();
   }
 
+  /** -1 before the first entry. */
+  public long appliedIndex() {
+    return getLastAppliedTermIndex().getIndex();
+  }
+
   /** Since the member started. */
   long appliedBytes() {
     return appliedBytes.get();

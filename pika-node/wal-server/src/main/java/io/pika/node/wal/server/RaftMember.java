@@ -1,12 +1,8 @@
 package io.pika.node.wal.server;
 
-import io.pika.core.disk.DiskReserve;
-import io.pika.core.model.FeatureLevel;
 import io.pika.core.rpc.WalCommand;
-import io.pika.core.rpc.WalEntry;
 import io.pika.core.rpc.WalMemberStatus;
 import io.pika.core.rpc.WalReply;
-import io.pika.core.rpc.WalStamp;
 import io.pika.core.topology.Topology;
 import io.pika.node.wal.disk.MemberDirectory;
 import io.pika.node.wal.disk.SegmentFiles;
@@ -17,26 +13,20 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** One running member of a WAL group. Thread-safe. */
-final class RaftMember extends RatisHost<WalStateMachine> {
+final class RaftMember extends RatisHost<WalStateMachine> implements WalMember {
   private final Topology topology;
   private final int recovery;
   private volatile boolean hasSpace;
   /** The first commit index that a leader has announced to this member. Later ones would run away under load. */
   private volatile long catchUpIndex = Long.MAX_VALUE;
 
-  RaftMember(MemberDirectory directory, List<Integer> founders, RaftTransport transport, DiskReserve reserve)
+  RaftMember(MemberDirectory directory, List<Integer> founders, RaftTransport transport)
       throws IOException {
     super(directory, founders, transport,
-        snapshots -> new WalStateMachine(new SegmentFiles(directory.records(), reserve),
-            snapshots, () -> format(transport.topology())));
+        snapshots -> new WalStateMachine(new SegmentFiles(directory.records()),
+            snapshots, () -> WalStateMachine.Format.allowedBy(transport.topology())));
     topology = transport.topology();
     recovery = directory.recovery();
-  }
-
-  private static WalStateMachine.Format format(Topology topology) {
-    return topology.config().featureLevel() >= FeatureLevel.SAFEGUARDS
-        ? WalStateMachine.Format.WITH_BASE
-        : WalStateMachine.Format.WHOLE;
   }
 
   @Override
@@ -49,7 +39,8 @@ final class RaftMember extends RatisHost<WalStateMachine> {
   }
 
   /** Whether it has led, or applied what was committed when a leader first reached it. Its log on disk proves neither. */
-  boolean hasCaughtUp() {
+  @Override
+  public boolean hasCaughtUp() {
     if (catchUpIndex == Long.MAX_VALUE) {
       rpc().leaderCommit().ifPresent(commit -> catchUpIndex = commit.index());
     }
@@ -59,17 +50,20 @@ final class RaftMember extends RatisHost<WalStateMachine> {
     return info().getLastAppliedIndex() >= catchUpIndex;
   }
 
-  int recovery() {
+  @Override
+  public long term() {
+    return info().getCurrentTerm();
+  }
+
+  @Override
+  public int recovery() {
     return recovery;
   }
 
-  /** Commits one entry. If the future fails, the outcome is unknown. */
-  CompletableFuture<List<WalReply>> propose(List<WalCommand> commands) {
-    WalStamp.Builder stamp = WalStamp.newBuilder().setTimeMs(System.currentTimeMillis())
-        .setTopologyVersion(topology.version());
+  @Override
+  public CompletableFuture<List<WalReply>> propose(List<WalCommand> commands) {
     try {
-      return commit(
-          WalFormat.encodeEntry(WalEntry.newBuilder().addAllCommands(commands).setStamp(stamp).build()))
+      return commit(WalFormat.encodeEntry(WalStateMachine.stamped(commands, topology)))
           .thenApply(reply -> ((WalStateMachine.Replies) reply).all());
     } catch (IOException error) {
       return CompletableFuture.failedFuture(error);

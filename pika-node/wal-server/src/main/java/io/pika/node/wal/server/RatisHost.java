@@ -38,7 +38,11 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 
 /** One running member of a group: a Ratis server of its own, so that it can fail, restart and change identity alone. Thread-safe. */
-public abstract class RatisHost<M extends HostedStateMachine> implements RaftRpc.Local, AutoCloseable {
+public abstract class RatisHost<M extends HostedStateMachine>
+    implements
+      RaftRpc.Local,
+      Compaction.Host,
+      AutoCloseable {
   private static final long SNAPSHOT_TIMEOUT_MS = 1_000;
   public static final long TRANSFER_TIMEOUT_MS = 1_000;
 
@@ -106,6 +110,7 @@ public abstract class RatisHost<M extends HostedStateMachine> implements RaftRpc
     return id;
   }
 
+  @Override
   public M machine() {
     return machine;
   }
@@ -147,7 +152,13 @@ public abstract class RatisHost<M extends HostedStateMachine> implements RaftRpc
     return leader == null || resigned ? 0 : MemberId.parse(leader.toString()).node();
   }
 
-  boolean isJoining() { return info().getLifeCycleState() == LifeCycle.State.STARTING; }
+  public boolean isJoining() { return info().getLifeCycleState() == LifeCycle.State.STARTING; }
+
+  @Override
+  public boolean isVoter() { return !isJoining() && voters().contains(id); }
+
+  @Override
+  public boolean isSendingSnapshot() { return rpc.isSendingSnapshot(); }
 
   /** Empty while the latest configuration is joint, or not known to be committed. */
   public List<MemberId> voters() {
@@ -234,12 +245,14 @@ public abstract class RatisHost<M extends HostedStateMachine> implements RaftRpc
   }
 
   /** Asks Ratis to publish the drafted snapshot and purge the log. Its reply is useless: an earlier request's timer can fail it. */
-  void requestSnapshot() throws IOException {
+  @Override
+  public void requestSnapshot() throws IOException {
     var _ = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(client, server.getId(), group,
         calls.incrementAndGet(), SNAPSHOT_TIMEOUT_MS, 1));
   }
 
-  void deleteOldSnapshots() throws IOException {
+  @Override
+  public void deleteOldSnapshots() throws IOException {
     snapshots.deleteBefore(Math.max(0, machine.snapshotIndex()));
   }
 

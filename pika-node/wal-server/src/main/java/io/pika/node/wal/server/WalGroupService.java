@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ final class WalGroupService implements AutoCloseable {
   private static final int MAX_REPORTED_TABLES = 100;
   private static final String DISK_FULL = "its disk is full";
 
-  private final RaftMember member;
+  private final WalMember member;
   /** Null in a cluster. */
   private final @Nullable SoleMember sole;
   private final GroupCommit commits;
@@ -34,15 +35,14 @@ final class WalGroupService implements AutoCloseable {
   private volatile List<Integer> voters = List.of();
   private volatile WalStamp stamp;
 
-  WalGroupService(int group, RaftMember member, @Nullable SoleMember sole, WalMetrics metrics,
-      Topology topology,
-      long tableLimitBytes) {
+  WalGroupService(int group, WalMember member, WalMetrics metrics, Topology topology, long tableLimitBytes) {
     this.member = member;
-    this.sole = sole;
+    this.sole = member instanceof SoleMember alone ? alone : null;
     stamp = member.machine().stamp();
     shares = table -> Share.of(topology, table);
     budget = SpaceBudget.of(tableLimitBytes, List.of(), shares, Long.MAX_VALUE);
-    commits = new GroupCommit(group, this::propose, metrics);
+    commits = new GroupCommit(group, this::propose,
+        sole == null ? GroupCommit.Commits.LATER : GroupCommit.Commits.BEFORE_RETURNING, metrics);
   }
 
   /** @param why for clients' error messages; empty if this member merely does not lead */
@@ -50,7 +50,18 @@ final class WalGroupService implements AutoCloseable {
     return WalReply.newBuilder().setStatus(Status.UNAVAILABLE).setMessage(why).build();
   }
 
+  /** Does not wait for a disk or a peer. */
   CompletableFuture<WalReply> execute(WalCommand command) {
+    return execute(command, sole == null ? commits::submit : commits::enqueue);
+  }
+
+  /** Like {@link #execute}, but a sole member may write and sync on this thread, which must not be interrupted. */
+  CompletableFuture<WalReply> executeOnCaller(WalCommand command) {
+    return execute(command, commits::submit);
+  }
+
+  private CompletableFuture<WalReply> execute(WalCommand command,
+      BiFunction<Share, WalCommand, CompletableFuture<WalReply>> commit) {
     if (answersAlone() && WalState.isQuery(command)) {
       return CompletableFuture.completedFuture(query(command));
     }
@@ -61,7 +72,7 @@ final class WalGroupService implements AutoCloseable {
       // Its entry format may be above the feature level.
       return CompletableFuture.completedFuture(annotate(unavailable("it has not been recovered")));
     }
-    if (!(sole == null ? budget.admits(command) : sole.admits(command, budget.freeBytes()))) {
+    if (!(sole == null ? budget.admits(command) : sole.space().admits(command, budget.freeBytes()))) {
       return CompletableFuture.completedFuture(annotate(unavailable(DISK_FULL)));
     }
     Share share = shares.apply(command.getTable());
@@ -69,7 +80,7 @@ final class WalGroupService implements AutoCloseable {
       return CompletableFuture
           .completedFuture(annotate(unavailable("too much of this tenant's log waits for upload")));
     }
-    return commits.submit(share, command).thenApply(reply -> {
+    return commit.apply(share, command).thenApply(reply -> {
       if (!command.getAppend().isEmpty() || command.hasFragment()) {
         waiters.wake(command.getTable());
       }
@@ -96,9 +107,9 @@ final class WalGroupService implements AutoCloseable {
   /** A sole member checks its disk for each entry, because another program can fill it between two refreshes. */
   private CompletableFuture<List<WalReply>> propose(List<WalCommand> entry) {
     if (sole != null) {
-      long freeBytes = sole.freeBytes();
+      long freeBytes = sole.space().freeBytes();
       budget = budget.withFreeBytes(freeBytes);
-      if (!sole.makeRoom(entry, freeBytes)) {
+      if (!sole.space().makeRoom(entry, freeBytes)) {
         return CompletableFuture.failedFuture(new IOException(DISK_FULL));
       }
     }
@@ -181,7 +192,9 @@ final class WalGroupService implements AutoCloseable {
             .setRetainedBytes(extent.getEnd() - extent.getStart()).build())
         .sorted(Comparator.comparingLong(TableBacklog::getRetainedBytes).reversed()).toList();
     budget = SpaceBudget.of(budget.tableLimitBytes(), tables, shares, freeBytes);
-    member.noteSpace(budget);
+    if (member instanceof RaftMember raft) {
+      raft.noteSpace(budget);
+    }
     largest = tables.stream().limit(MAX_REPORTED_TABLES).toList();
     stamp = member.machine().stamp();
     List<MemberId> committed = member.voters();
@@ -192,8 +205,8 @@ final class WalGroupService implements AutoCloseable {
 
   WalGroupStatus.Builder status() {
     boolean leader = member.isLeader();
-    return WalGroupStatus.newBuilder().setLeader(leader).setTerm(member.info().getCurrentTerm())
-        .setAppliedIndex(Math.max(0, member.info().getLastAppliedIndex())).addAllVoters(voters)
+    return WalGroupStatus.newBuilder().setLeader(leader).setTerm(member.term())
+        .setAppliedIndex(Math.max(0, member.machine().appliedIndex())).addAllVoters(voters)
         .setRetainedBytes(budget.retainedBytes()).addAllTables(leader ? largest : List.of())
         .setLog(member.isJoining() ? WalGroupStatus.Log.LOG_NONE : WalGroupStatus.Log.LOG_PRESENT)
         .setCatchingUp(!member.hasCaughtUp())
@@ -201,7 +214,7 @@ final class WalGroupService implements AutoCloseable {
         .setCompleteUntilVersion(stamp.getTopologyVersion()).setError(error());
   }
 
-  boolean isStalled() { return member.isStalled(); }
+  boolean isStalled() { return !member.stall().isEmpty(); }
 
   boolean isDiskLow() { return budget.isDiskLow(); }
 
@@ -226,9 +239,6 @@ final class WalGroupService implements AutoCloseable {
 
   @Override
   public void close() {
-    if (sole != null) {
-      sole.close();
-    }
     commits.close();
   }
 }

@@ -2,14 +2,17 @@ package io.pika.node.wal.server;
 
 import io.grpc.stub.StreamObserver;
 import io.pika.core.rpc.WalBacklogRequest;
+import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalExecuteRequest;
 import io.pika.core.rpc.WalReadRequest;
 import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalReply.Status;
 import io.pika.core.rpc.WalServiceGrpc;
+import io.pika.node.wal.LocalMembers;
 import io.pika.node.wal.state.WalState;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,17 @@ final class WalGrpcService extends WalServiceGrpc.WalServiceImplBase {
 
   /** Also for append streams. The future never fails. */
   CompletableFuture<WalReply> execute(WalExecuteRequest request) {
+    return execute(request, WalGroupService::execute);
+  }
+
+  /** See {@link LocalMembers#execute}. */
+  CompletableFuture<WalReply> executeLocally(WalExecuteRequest request) {
+    return execute(request,
+        request.getCommand().hasAppend() ? WalGroupService::executeOnCaller : WalGroupService::execute);
+  }
+
+  private CompletableFuture<WalReply> execute(WalExecuteRequest request,
+      BiFunction<WalGroupService, WalCommand, CompletableFuture<WalReply>> call) {
     if (!WalState.isWellFormed(request.getCommand())) {
       return CompletableFuture.completedFuture(
           WalReply.newBuilder().setStatus(Status.OUT_OF_ORDER).setMessage("malformed WAL command").build());
@@ -39,7 +53,7 @@ final class WalGrpcService extends WalServiceGrpc.WalServiceImplBase {
     WalGroupService service = service(request.getGroup());
     return service == null
         ? CompletableFuture.completedFuture(NOT_RUNNING)
-        : service.execute(request.getCommand());
+        : call.apply(service, request.getCommand());
   }
 
   @Override

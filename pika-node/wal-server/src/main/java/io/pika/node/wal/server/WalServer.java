@@ -125,7 +125,7 @@ public final class WalServer implements Role {
 
       @Override
       public CompletableFuture<WalReply> execute(WalExecuteRequest request) {
-        return calls.execute(request);
+        return calls.executeLocally(request);
       }
 
       @Override

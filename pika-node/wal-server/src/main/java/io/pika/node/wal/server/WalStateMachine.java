@@ -1,5 +1,6 @@
 package io.pika.node.wal.server;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalEntry;
@@ -36,7 +37,11 @@ final class WalStateMachine extends HostedStateMachine {
 
   /** Of the snapshots that the feature level allows. */
   enum Format {
-    WHOLE, WITH_BASE
+    WHOLE, WITH_BASE;
+
+    static Format allowedBy(Topology topology) {
+      return topology.config().featureLevel() >= FeatureLevel.SAFEGUARDS ? WITH_BASE : WHOLE;
+    }
   }
 
   /** One per command of an entry. Handed to the proposer in this process, never serialized. */
@@ -102,14 +107,28 @@ final class WalStateMachine extends HostedStateMachine {
   public synchronized CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto entry = transaction.getLogEntry();
     try {
-      checkUsable();
-      List<WalReply> replies = state.apply(decode(entry));
-      applied(entry);
-      return CompletableFuture.completedFuture(new Replies(replies));
+      return CompletableFuture.completedFuture(new Replies(apply(entry, decode(entry))));
     } catch (IOException | RuntimeException error) {
       fail(error);
       return CompletableFuture.failedFuture(error);
     }
+  }
+
+  /** Applies a committed entry with this content. */
+  synchronized List<WalReply> apply(LogEntryProto entry, WalEntry content) throws IOException {
+    checkUsable();
+    List<WalReply> replies = state.apply(content);
+    applied(entry);
+    return replies;
+  }
+
+  /** The content of an entry that is proposed now. */
+  static WalEntry stamped(List<WalCommand> commands, Topology topology) {
+    return WalEntry.newBuilder().addAllCommands(commands)
+        .setStamp(
+            WalStamp.newBuilder().setTimeMs(System.currentTimeMillis())
+                .setTopologyVersion(topology.version()))
+        .build();
   }
 
   synchronized WalReply read(int table, long offset) throws IOException {

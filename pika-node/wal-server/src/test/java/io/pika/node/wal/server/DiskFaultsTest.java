@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.pika.core.disk.DiskReserve;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.WalGroup;
@@ -119,7 +118,7 @@ class DiskFaultsTest {
         RaftTransport transport = new RaftTransport(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), cluster.topology, WalCluster.PLAIN)) {
       RaftMember member = new RaftMember(new MemberDirectory(root.resolve("wal"), 1, MemberId.founder(1)),
-          List.of(1), transport, DiskReserve.NONE);
+          List.of(1), transport);
       eventually(() -> assertThat(member.isLeader()).isTrue());
       FutureTask<Boolean> closed = new FutureTask<>(() -> {
         member.close();

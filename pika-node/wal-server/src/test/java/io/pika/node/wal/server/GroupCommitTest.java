@@ -28,7 +28,7 @@ class GroupCommitTest {
     Entry entry = new Entry(commands, new CompletableFuture<>());
     (commands.isEmpty() ? fillers : entries).add(entry);
     return entry.replies();
-  }, new WalMetrics());
+  }, GroupCommit.Commits.LATER, new WalMetrics());
 
   private record Entry(List<WalCommand> commands, CompletableFuture<List<WalReply>> replies) {}
 
