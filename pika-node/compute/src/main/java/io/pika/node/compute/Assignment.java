@@ -410,7 +410,7 @@ final class Assignment implements TableRole {
 
   private void checkReplies(Attached open) {
     host.metrics.timedOut(open.commits.expire());
-    open.shipper.pollIfFull();
+    open.shipper.check();
   }
 
   /** Keeps a lease, so that an idle source can release without an append. */

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -41,6 +42,7 @@ final class CommitQueue {
   private static final Reply.Err DISK_LOW = Reply.error("WALFULL the WAL's disk is almost full, so only"
       + " deletes are accepted; free space on it, drop a table, or delete keys and shorten the table's"
       + " retention. Nothing was changed");
+  private static final String STALLED = "the WAL's disk does not answer";
   private static final Reply.Err BEHIND = Reply
       .error("TRYAGAIN too many writes are waiting for the WAL; nothing was changed");
 
@@ -186,6 +188,16 @@ final class CommitQueue {
   /** An append failed and will be retried. Writes are refused until one succeeds. */
   void unavailable(String cause) {
     outage = cause;
+  }
+
+  /** An append has not returned for too long. The condition tells whether that still holds, since its success may be racing this call. */
+  void stalled(BooleanSupplier isStillStalled) {
+    if (outage == null) {
+      outage = STALLED;
+      if (!isStillStalled.getAsBoolean() && STALLED.equals(outage)) {
+        outage = null;
+      }
+    }
   }
 
   /** Commands are no longer admitted and all that ran were under the lease, so replies still on their way need none. */

@@ -29,6 +29,8 @@ final class WalShipper implements AutoCloseable {
   private static final Duration RETRY = Duration.ofMillis(50);
   /** After this the node gives up its table: it may be the only one that is cut off from the WAL. */
   private static final Duration MAX_OUTAGE = Duration.ofSeconds(15);
+  /** Longer than the deadline of a call. A standalone server syncs on this thread, where no deadline can end the call. */
+  private static final Duration STALL = Duration.ofSeconds(4);
   /** How often a table at its WAL limit asks whether there is room again. */
   private static final Duration FULL_POLL = Duration.ofMillis(500);
   private final AttachedTable table;
@@ -46,6 +48,8 @@ final class WalShipper implements AutoCloseable {
   /** The end of the last frame that was taken. */
   private long position;
   private volatile long shippedAtNanos;
+  /** A reading of the timeout clock; null between appends. */
+  private volatile @Nullable Long appendingSinceNanos;
   private volatile boolean stopped;
   private volatile @Nullable String failure;
 
@@ -77,7 +81,11 @@ final class WalShipper implements AutoCloseable {
   }
 
   /** Call it periodically. */
-  void pollIfFull() {
+  void check() {
+    Long since = appendingSinceNanos;
+    if (since != null && commits.clock().hasExpired(since, STALL)) {
+      commits.stalled(() -> since.equals(appendingSinceNanos));
+    }
     if (commits.isFull() && System.nanoTime() - shippedAtNanos > FULL_POLL.toNanos()) {
       schedule();
     }
@@ -141,9 +149,12 @@ final class WalShipper implements AutoCloseable {
       }
       frames.poll();
       framesInBatch++;
-      cursor.seek(next.position());
-      ByteBuffer frame = Objects.requireNonNull(cursor.next());
-      position = cursor.position();
+      position = next.end();
+      ByteBuffer frame = next.records();
+      if (frame == null) {
+        cursor.seek(next.position());
+        frame = Objects.requireNonNull(cursor.next());
+      }
       if (frame.remaining() != next.recordBytes()) {
         records.reserve(next.recordBytes());
         records.add(frame, ownRecords);
@@ -163,7 +174,7 @@ final class WalShipper implements AutoCloseable {
       boolean isLastTry = commits.clock().hasExpired(outageFrom, MAX_OUTAGE);
       long started = System.nanoTime();
       try {
-        Wal.Extent extent = wal.append(writer, batch);
+        Wal.Extent extent = append(batch);
         long nanos = System.nanoTime() - firstTry;
         metrics.appended(batch.remaining(), nanos);
         table.committed(batch.remaining(), extent.end());
@@ -181,6 +192,15 @@ final class WalShipper implements AutoCloseable {
         commits.unavailable(String.valueOf(error.getMessage()));
         Thread.sleep(RETRY);
       }
+    }
+  }
+
+  private Wal.Extent append(ByteBuffer batch) throws WalException {
+    appendingSinceNanos = commits.clock().nanos() + CommitQueue.transferNanos(batch.remaining());
+    try {
+      return wal.append(writer, batch);
+    } finally {
+      appendingSinceNanos = null;
     }
   }
 

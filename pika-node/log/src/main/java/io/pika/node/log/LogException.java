@@ -1,5 +1,8 @@
 package io.pika.node.log;
 
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+
 /** The log could not take or give something; the message is for the operator. */
 public final class LogException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -29,5 +32,20 @@ public final class LogException extends Exception {
 
   public Kind kind() {
     return kind;
+  }
+
+  static LogException failedWrite(IOException cause) {
+    return new LogException(Kind.RETRY, reason(cause), cause);
+  }
+
+  static LogException failedSync(IOException cause) {
+    return new LogException(Kind.BROKEN, "the log could not be synced to disk (" + reason(cause)
+        + "); it refuses writes until this node is restarted", cause);
+  }
+
+  /** Without the file's name, which a client must not see. */
+  private static String reason(IOException cause) {
+    String words = cause instanceof FileSystemException system ? system.getReason() : cause.getMessage();
+    return words == null ? cause.getClass().getSimpleName() : words;
   }
 }

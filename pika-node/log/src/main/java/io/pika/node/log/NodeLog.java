@@ -2,8 +2,6 @@ package io.pika.node.log;
 
 import io.pika.node.log.disk.Disk;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -103,7 +101,9 @@ public final class NodeLog implements AutoCloseable {
     for (long start : found.starts()) {
       Path path = directory.resolve(SegmentHeader.fileName(start));
       boolean last = start == found.starts().getLast();
-      log.segments.add(new Segment(start, path, last ? disk.open(path) : null, true));
+      Segment segment = new Segment(start, path, last ? disk.open(path) : null, true);
+      segment.writtenEnd = found.end();
+      log.segments.add(segment);
     }
     return new Opened(log, found.report());
   }
@@ -127,14 +127,19 @@ public final class NodeLog implements AutoCloseable {
       refuseAfterFailure();
       try {
         Segment segment = lastSegment();
-        ByteBuffer frame = records.frame(salt, end, synced.get());
         long before = end;
-        long after = before + frame.remaining();
-        segment.write(before, frame, segmentBytes, mode);
-        end = after;
+        long after = before + Frame.HEADER_BYTES + records.size();
+        if (tableFrames.hasMemoryFor(records)) {
+          end = after;
+          tableFrames.keep(records, before, after);
+        } else {
+          files.filled(before - segment.start, mode);
+          segment.write(before, records.frame(salt, before, synced.get()), segmentBytes, mode);
+          end = after;
+          marks.offer(before);
+          tableFrames.written(records, before, after);
+        }
         appends++;
-        marks.offer(before);
-        tableFrames.appended(records, before, after);
         if (before == synced.get()) {
           wake();
         }
@@ -143,7 +148,7 @@ public final class NodeLog implements AutoCloseable {
       } catch (IOException e) {
         failedAppends++;
         takeBack();
-        throw new LogException(LogException.Kind.RETRY, reason(e), e);
+        throw LogException.failedWrite(e);
       }
     } finally {
       appendLock.unlock();
@@ -161,7 +166,6 @@ public final class NodeLog implements AutoCloseable {
       last = files.create(end);
       segments.add(last);
     }
-    files.filled(end - last.start, mode);
     return last;
   }
 
@@ -170,11 +174,6 @@ public final class NodeLog implements AutoCloseable {
       disk.syncDirectory(directory);
       segment.nameSynced = true;
     }
-  }
-
-  private static LogException broken(IOException e) {
-    return new LogException(LogException.Kind.BROKEN, "the log could not be synced to disk (" + reason(e)
-        + "); it refuses writes until this node is restarted", e);
   }
 
   /** Cuts off what a failed write may have left; if that fails too, the next append does it first. */
@@ -190,12 +189,6 @@ public final class NodeLog implements AutoCloseable {
     } catch (IOException e) {
       LOG.warn("Cannot truncate a failed log write; will retry before the next write: {}", e.toString());
     }
-  }
-
-  /** Without the file's name, which a client has no business to see. */
-  private static String reason(IOException e) {
-    String words = e instanceof FileSystemException system ? system.getReason() : e.getMessage();
-    return words == null ? e.getClass().getSimpleName() : words;
   }
 
   private void refuseAfterFailure() throws LogException {
@@ -309,7 +302,7 @@ public final class NodeLog implements AutoCloseable {
       }
       synced.accumulateAndGet(target, Math::max);
     } catch (IOException e) {
-      fail(broken(e));
+      fail(LogException.failedSync(e));
     }
     long took = System.nanoTime() - before;
     syncs++;
@@ -449,7 +442,10 @@ public final class NodeLog implements AutoCloseable {
     appended.tell();
   }
 
-  /** See {@link TableFrames.Index#follow}. */
+  /**
+   * See {@link TableFrames.Index#follow}. Most frames then reach their readers in memory and leave gaps in the files, so such a log cannot be
+   * recovered or read in sequence.
+   */
   public TableFrames follow(int table) {
     return tableFrames.follow(table, end);
   }
@@ -489,6 +485,7 @@ public final class NodeLog implements AutoCloseable {
       if (found == null) {
         return segments.isEmpty() && position == end ? new Readable(position, position, null) : null;
       }
+      until = Math.min(until, Math.max(position, found.writtenEnd));
       boolean needed = found.start != openStart && position < until;
       return new Readable(found.start, until, needed ? disk.open(found.path) : null);
     } finally {

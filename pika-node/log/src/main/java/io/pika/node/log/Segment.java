@@ -30,6 +30,9 @@ final class Segment {
   /** The file has had its full length and its pages from the start on: see {@link SegmentFiles}. */
   boolean hasPages;
 
+  /** A position behind which the file has no frame. */
+  long writtenEnd;
+
   /** Offset up to which no zeros are to be written. A log that stays small gets none. */
   private long zeroedTo = STEP_BYTES;
 
@@ -64,6 +67,7 @@ final class Segment {
       }
     }
     open().write(from, frame);
+    writtenEnd = position + to - from;
   }
 
   private void writeZeros(long from) {

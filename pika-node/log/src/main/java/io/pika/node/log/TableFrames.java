@@ -16,13 +16,19 @@ public final class TableFrames implements AutoCloseable {
    * A frame that the reader has not taken yet.
    *
    * @param recordBytes of this table's records in it
+   * @param records these records; null if they must be read from the log's files
    */
-  public record Ref(long position, int recordBytes) {}
+  public record Ref(long position, long end, int recordBytes, @Nullable ByteBuffer records) {}
 
   /** Tells each followed table of its frames. */
   public static final class Index {
+    /** Of all tables. A backlog beyond it, as during an outage of the WAL, goes to the files. */
+    static final long MAX_MEMORY_BYTES = 8 << 20;
+    static final int MAX_MEMORY_FRAME_BYTES = 256 << 10;
+
     private final Map<Integer, TableFrames> followed = new ConcurrentHashMap<>();
     private final List<TableFrames> inFrame = new ArrayList<>();
+    private final AtomicLong memoryBytes = new AtomicLong();
 
     /** Starts at the end of the log. Nobody may write to the table meanwhile. */
     public TableFrames follow(int table, long logEnd) {
@@ -31,8 +37,27 @@ public final class TableFrames implements AutoCloseable {
       return frames;
     }
 
-    /** Called under the log's append lock. A hot path. */
-    void appended(RecordBuffer buffer, long position, long end) {
+    /** Whether the next frame can be handed to its readers in memory, and need not be written. */
+    boolean hasMemoryFor(RecordBuffer buffer) {
+      return buffer.size() <= MAX_MEMORY_FRAME_BYTES && !followed.isEmpty()
+          && memoryBytes.get() + buffer.size() <= MAX_MEMORY_BYTES;
+    }
+
+    /** Called under the log's append lock, like the next method. */
+    void written(RecordBuffer buffer, long position, long end) {
+      count(buffer);
+      inFrame.forEach(frames -> frames.add(position, end, null));
+      inFrame.clear();
+    }
+
+    /** A hot path. */
+    void keep(RecordBuffer buffer, long position, long end) {
+      count(buffer);
+      inFrame.forEach(frames -> frames.add(position, end, frames.copyFrom(buffer.records())));
+      inFrame.clear();
+    }
+
+    private void count(RecordBuffer buffer) {
       if (followed.isEmpty()) {
         return;
       }
@@ -47,8 +72,6 @@ public final class TableFrames implements AutoCloseable {
         }
         records.position(records.position() + header.bytes());
       }
-      inFrame.forEach(frames -> frames.add(position, end));
-      inFrame.clear();
     }
   }
 
@@ -64,6 +87,9 @@ public final class TableFrames implements AutoCloseable {
   private volatile Runnable reader = () -> {};
   /** Guarded by the log's append lock. */
   private int bytesInFrame;
+  /** This table's part of the index's memory. Guarded by the monitor, like the next field. */
+  private long memoryBytes;
+  private boolean closed;
 
   private TableFrames(Index index, int table, long logEnd) {
     this.index = index;
@@ -71,9 +97,32 @@ public final class TableFrames implements AutoCloseable {
     this.endPosition = logEnd;
   }
 
-  private void add(long position, long end) {
+  private ByteBuffer copyFrom(ByteBuffer records) {
+    ByteBuffer own = ByteBuffer.allocate(bytesInFrame);
+    if (bytesInFrame == records.remaining()) {
+      own.put(records);
+    }
+    while (own.hasRemaining()) {
+      RecordHeader header = RecordHeader.peek(records);
+      if (header.table() == table) {
+        own.put(records.slice(records.position(), header.bytes()));
+      }
+      records.position(records.position() + header.bytes());
+    }
+    charge(bytesInFrame);
+    return own.flip();
+  }
+
+  private synchronized void charge(long bytes) {
+    if (!closed) {
+      memoryBytes += bytes;
+      index.memoryBytes.addAndGet(bytes);
+    }
+  }
+
+  private void add(long position, long end, @Nullable ByteBuffer records) {
     loggedBytes.addAndGet(bytesInFrame);
-    unread.add(new Ref(position, bytesInFrame));
+    unread.add(new Ref(position, end, bytesInFrame, records));
     bytesInFrame = 0;
     endPosition = end;
     if (unshippedBytes() >= awaitedBytes) {
@@ -107,7 +156,11 @@ public final class TableFrames implements AutoCloseable {
 
   /** Takes the oldest unread frame. */
   public @Nullable Ref poll() {
-    return unread.poll();
+    Ref next = unread.poll();
+    if (next != null && next.records != null) {
+      charge(-next.recordBytes);
+    }
+    return next;
   }
 
   /** The end of the table's last frame; at first, where the log ended. */
@@ -129,7 +182,9 @@ public final class TableFrames implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     index.followed.remove(table, this);
+    charge(-memoryBytes);
+    closed = true;
   }
 }
