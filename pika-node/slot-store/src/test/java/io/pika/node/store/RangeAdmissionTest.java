@@ -24,8 +24,8 @@ class RangeAdmissionTest {
   private static final int KEYS = 20_000;
   private static final int REQUESTS = 20_000;
 
-  private final RangeCache cache = new RangeCache(300 << 10);
-  private final SlotRangeCache ranges = new SlotRangeCache(cache);
+  private final RangeCache cache = new RangeCache(300 << 10, _ -> true);
+  private final SlotRangeCache ranges = new SlotRangeCache(cache, 1);
   private final Random random = new Random(1);
   private StoreBench bench;
 

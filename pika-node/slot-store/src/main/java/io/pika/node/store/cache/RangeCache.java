@@ -3,10 +3,11 @@ package io.pika.node.store.cache;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntPredicate;
 
 /**
  * Which {@link CachedRange}s and {@link SlotDecodedRows} of all slots may stay in memory: of all together so many bytes of the heap. The oldest makes room, unless
- * somebody has used it since it was last looked at. Any thread.
+ * somebody has used it since it was last looked at, or {@link CacheShares} protects its table. Any thread.
  */
 public final class RangeCache {
   /** Used entries that a single new one leaves where they are. Those that are far larger than it are always spared. */
@@ -17,19 +18,26 @@ public final class RangeCache {
 
   private final long mostBytes;
   private final ArrayDeque<RangeCacheEntry> ranges = new ArrayDeque<>();
+  private final CacheShares shares;
   private volatile long bytes;
   private int removed;
   private final LongAdder read = new LongAdder();
   private final AtomicInteger credit = new AtomicInteger(FIRST_CREDIT);
 
-  /** @param mostBytes of heap; zero: nothing is kept */
-  public RangeCache(long mostBytes) {
+  /**
+   * @param mostBytes of heap; zero: nothing is kept
+   * @param isOpen by table id: whether its entries may still be used. Must not block
+   */
+  public RangeCache(long mostBytes, IntPredicate isOpen) {
     this.mostBytes = mostBytes;
+    this.shares = new CacheShares(isOpen);
   }
 
-  synchronized void add(RangeCacheEntry range) {
+  synchronized void add(int table, RangeCacheEntry range) {
+    range.life = CacheShares.life(table, 0);
     ranges.add(range);
     bytes += range.bytes();
+    shares.add(range.life, Math.toIntExact(range.bytes()));
     int spared = 0;
     while (bytes > mostBytes) {
       RangeCacheEntry oldest = ranges.remove();
@@ -39,11 +47,18 @@ public final class RangeCache {
           && oldest.takeUsed()) {
         ranges.add(oldest);
         spared++;
+      } else if (shares.keep(oldest.life, Math.toIntExact(oldest.bytes()))) {
+        ranges.add(oldest);
       } else {
-        oldest.evict();
-        bytes -= oldest.bytes();
+        evict(oldest);
       }
     }
+  }
+
+  private void evict(RangeCacheEntry range) {
+    range.evict();
+    bytes -= range.bytes();
+    shares.remove(range.life, Math.toIntExact(range.bytes()));
   }
 
   /** Nobody uses it any more. */
@@ -51,8 +66,7 @@ public final class RangeCache {
     if (range.isEvicted()) {
       return;
     }
-    range.evict();
-    bytes -= range.bytes();
+    evict(range);
     removed++;
     if (removed > ranges.size() / 2) {
       ranges.removeIf(RangeCacheEntry::isEvicted);
@@ -66,7 +80,7 @@ public final class RangeCache {
   }
 
   long entryBytesMax() {
-    return mostBytes / 2;
+    return Math.min(mostBytes / 2, Integer.MAX_VALUE);
   }
 
   boolean isFull() { return bytes > mostBytes - mostBytes / 16; }

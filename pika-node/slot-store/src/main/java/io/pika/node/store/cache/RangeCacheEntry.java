@@ -2,6 +2,8 @@ package io.pika.node.store.cache;
 
 /** What {@link RangeCache} accounts for and evicts. Any thread may call these methods. */
 abstract class RangeCacheEntry {
+  /** Names its table to {@link CacheShares}. Guarded by the cache's lock. */
+  long life;
   private boolean used;
 
   /** The heap that is charged for it. Never changes. */

@@ -57,7 +57,7 @@ public final class RowCache implements AutoCloseable {
     int parts = Math.clamp(Long.highestOneBit(2 * ownBytes / SEGMENT_BYTES), 1, MOST_SEGMENTS);
     segments = new RowCacheSegment[parts];
     Arrays.setAll(segments,
-        _ -> new RowCacheSegment(looseReads, new RowCacheShares(isOpen), ownBytes / parts,
+        _ -> new RowCacheSegment(looseReads, new CacheShares(isOpen), ownBytes / parts,
             (ownBytes + mostLentBytes) / parts));
   }
 
@@ -95,7 +95,7 @@ public final class RowCache implements AutoCloseable {
 
   /** Under a name of its own, so that it finds nothing that went in before. */
   long newLife(int table) {
-    return RowCacheShares.life(table, lives.incrementAndGet());
+    return CacheShares.life(table, lives.incrementAndGet());
   }
 
   /**

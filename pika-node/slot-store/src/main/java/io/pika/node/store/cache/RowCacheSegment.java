@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>When there is no room, values that nobody has read go first: of those only what comes before {@link Layout#HEAD_BYTES} stays. That is enough for
  * who writes over them, which else would mean to read each from the disk before.
  *
- * <p>{@link RowCacheShares} exempts the entries of small tables from all this.
+ * <p>{@link CacheShares} exempts the entries of small tables from all this.
  *
  * <p>Who looks up or changes entries holds its lock.
  *
@@ -79,7 +79,7 @@ public final class RowCacheSegment implements AutoCloseable {
   private final RowCacheRing small;
   private final RowCacheRing main;
   private final RowCacheIndex index;
-  private final RowCacheShares shares;
+  private final CacheShares shares;
   private GhostQueue ghosts;
   private long boundBytes;
 
@@ -91,7 +91,7 @@ public final class RowCacheSegment implements AutoCloseable {
   private volatile boolean isStuck;
 
   /** It may take the least, until it gets another {@link #bound}. */
-  RowCacheSegment(ReclamationGuard looseReads, RowCacheShares shares, long leastBytes, long mostBytes) {
+  RowCacheSegment(ReclamationGuard looseReads, CacheShares shares, long leastBytes, long mostBytes) {
     this.shares = shares;
     long wanted = Math.min(leastForRings(mostBytes) / CHUNKS, leastForRings(leastBytes) / FEW_CHUNKS);
     int bits = Math.clamp(63 - Long.numberOfLeadingZeros(Math.max(1, wanted)), LEAST_CHUNK_BITS,

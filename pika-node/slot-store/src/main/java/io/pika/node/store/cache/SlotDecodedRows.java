@@ -15,6 +15,7 @@ public final class SlotDecodedRows {
   private static final int MIN_SWEEP_SIZE = 16;
 
   private final RangeCache cache;
+  private final int table;
   private @Nullable Map<Long, Holder> holders;
   private int sweepAt = MIN_SWEEP_SIZE;
 
@@ -62,7 +63,8 @@ public final class SlotDecodedRows {
     }
   }
 
-  SlotDecodedRows(RangeCache cache) {
+  SlotDecodedRows(RangeCache cache, int table) {
+    this.table = table;
     this.cache = cache;
   }
 
@@ -99,7 +101,7 @@ public final class SlotDecodedRows {
     Holder added = new Holder(bytes + bytes / 4);
     if (cache.admits(added) && added.offer(rows, bytes)) {
       holders.put(collection, added);
-      cache.add(added);
+      cache.add(table, added);
     }
   }
 

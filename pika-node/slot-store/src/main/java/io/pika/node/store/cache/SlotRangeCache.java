@@ -55,6 +55,7 @@ public final class SlotRangeCache {
   private static final int SWEEP_LEAST = 64;
 
   private final RangeCache cache;
+  private final int table;
   private final SlotDecodedRows decoded;
   /** In order; they do not overlap. Some had to make room. */
   private final List<CachedRange> ranges = new ArrayList<>(0);
@@ -75,9 +76,10 @@ public final class SlotRangeCache {
     }
   }
 
-  public SlotRangeCache(RangeCache cache) {
+  public SlotRangeCache(RangeCache cache, int table) {
+    this.table = table;
     this.cache = cache;
-    this.decoded = new SlotDecodedRows(cache);
+    this.decoded = new SlotDecodedRows(cache, table);
   }
 
   public SlotDecodedRows decoded() {
@@ -176,7 +178,7 @@ public final class SlotRangeCache {
     if (hasShortBounds && Layout.ORDER.compare(range.from(), range.to()) < 0) {
       ranges.add(place, range);
       froms.added(place);
-      cache.add(range);
+      cache.add(table, range);
     }
     return true;
   }
@@ -303,7 +305,7 @@ public final class SlotRangeCache {
     cache.remove(before);
     if (after != null) {
       ranges.set(place, after);
-      cache.add(after);
+      cache.add(table, after);
     }
   }
 

@@ -56,7 +56,7 @@ public final class SlotRegistry implements AutoCloseable {
     this.remote = engine instanceof RemoteReader reader ? reader : null;
     this.isDropping = isDropping;
     this.reads = new RowCache(options.readBytes(), options.lentBytes(), tables::containsKey);
-    this.ranges = new RangeCache(options.rangeBytes());
+    this.ranges = new RangeCache(options.rangeBytes(), tables::containsKey);
     this.storedKeys = new SlotBloomFilter.Room(options.storedKeysBytes());
     this.slabs = new Slabs(options.slabBytes(), options.tierBytes() / 4);
     this.lives = new AtomicLong(nowMs << LIFE_SHIFT);
@@ -98,7 +98,7 @@ public final class SlotRegistry implements AutoCloseable {
         ? SlotBloomFilter.ofEmptySlot(storedKeys)
         : SlotBloomFilter.unknown(storedKeys);
     return new SlotState(table, slot, Layout.prefix(table, slot), lives.incrementAndGet(),
-        new SlotRowCache(reads, table, stored), new SlotRangeCache(ranges), slabs, header);
+        new SlotRowCache(reads, table, stored), new SlotRangeCache(ranges, table), slabs, header);
   }
 
   /** Under the slot's lock: false if the state was replaced or its table dropped. */
@@ -266,7 +266,7 @@ public final class SlotRegistry implements AutoCloseable {
   public SlotState overlay(SlotState live) {
     return new SlotState(live.table(), live.slot(), live.prefix(), lives.incrementAndGet(),
         new SlotRowCache(reads, live.table(), SlotBloomFilter.unknown(storedKeys)),
-        new SlotRangeCache(ranges), Slabs.NONE,
+        new SlotRangeCache(ranges, live.table()), Slabs.NONE,
         live.header());
   }
 

@@ -9,9 +9,10 @@ import org.junit.jupiter.api.Test;
 
 class SlotDecodedRowsTest {
   private static final int BUDGET_BYTES = 100_000;
+  private static final int CLOSED = 9;
 
-  private final RangeCache cache = new RangeCache(BUDGET_BYTES);
-  private final SlotDecodedRows decoded = new SlotDecodedRows(cache);
+  private final RangeCache cache = new RangeCache(BUDGET_BYTES, table -> table != CLOSED);
+  private final SlotDecodedRows decoded = new SlotDecodedRows(cache, 1);
 
   private record Rows(byte prefix, long bytes) implements DecodedRows {
     Rows(long bytes) {
@@ -40,6 +41,20 @@ class SlotDecodedRowsTest {
     decoded.changed(Layout.element(3, new byte[0]), Layout.elementsTo(3));
     assertThat(LongStream.rangeClosed(1, 4).filter(collection -> decoded.take(collection) != null))
         .containsExactly(2L, 4L);
+  }
+
+  @Test
+  void aBusyTableEvictsItsOwnEntriesAndThoseOfClosedTablesButNotASmallNeighbours() {
+    SlotDecodedRows busy = new SlotDecodedRows(cache, 2);
+    SlotDecodedRows closed = new SlotDecodedRows(cache, CLOSED);
+    LongStream.range(0, 40).forEach(collection -> decoded.keep(collection, new Rows(100)));
+    closed.keep(0, new Rows(100));
+
+    LongStream.range(0, 10_000).forEach(collection -> busy.keep(collection, new Rows(100)));
+
+    assertThat(LongStream.range(0, 40).filter(collection -> decoded.take(collection) != null)).hasSize(40);
+    assertThat(closed.take(0)).isNull();
+    assertThat(cache.bytes()).isLessThanOrEqualTo(BUDGET_BYTES);
   }
 
   @Test

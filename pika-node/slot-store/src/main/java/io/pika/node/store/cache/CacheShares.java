@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
- * Counts each table's bytes in a {@link RowCacheSegment}, and protects a table that holds less than half as much as the largest from
- * eviction. Keeping an entry means copying it, so that spends a credit which insertions earn. Guarded by the segment's lock.
+ * Counts each table's bytes in a {@link RowCacheSegment} or a {@link RangeCache}, and protects a table that holds less than half as much as
+ * the largest from eviction. Keeping an entry takes work, so that spends a credit which insertions earn. Guarded by the cache's lock.
  */
-final class RowCacheShares {
+final class CacheShares {
   /** The bytes that may be copied for each inserted byte. */
   private static final int CREDIT_PER_BYTE = 16;
   /** An entry's life has the low bits of its table's id above a counter. */
@@ -32,7 +32,7 @@ final class RowCacheShares {
   }
 
   /** The predicate tells whether a table is in use. Others have only garbage. */
-  RowCacheShares(IntPredicate isOpen) {
+  CacheShares(IntPredicate isOpen) {
     this.isOpen = isOpen;
   }
 
