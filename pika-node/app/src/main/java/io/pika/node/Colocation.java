@@ -3,6 +3,9 @@ package io.pika.node;
 import io.netty.channel.EventLoopGroup;
 import io.pika.core.disk.DiskReserve;
 import io.pika.core.grpc.RpcTransport;
+import io.pika.node.compute.capacity.NodeCapacity;
+import io.pika.node.server.NodeServer;
+import io.pika.node.server.spi.ColocatedCompute;
 import io.pika.node.storage.LocalStorage;
 import io.pika.node.storage.server.StorageServer;
 import io.pika.node.wal.LocalMembers;
@@ -18,6 +21,7 @@ public final class Colocation {
   private final RpcTransport rpc;
   private final @Nullable EventLoopGroup peerLoops;
   private final @Nullable DiskReserve reserve;
+  private final ColocatedCompute compute = new ColocatedCompute();
   private volatile LocalMembers wal = LocalMembers.NONE;
   private volatile @Nullable LocalStorage storage;
   private volatile boolean computeRuns;
@@ -68,6 +72,30 @@ public final class Colocation {
   @Nullable
   LocalStorage storage() {
     return storage;
+  }
+
+  /** Offers a compute node to the gateway, if that is in this process. Returns what withdraws it. */
+  Runnable publish(NodeServer server, NodeCapacity capacity) {
+    if (!rpc.isInProcess()) {
+      return () -> {};
+    }
+    ColocatedCompute.Node node = server.asColocated(new ColocatedCompute.Budgets() {
+      @Override
+      public boolean isExhausted(int table) {
+        return capacity.isExhausted(table);
+      }
+
+      @Override
+      public void charge(int table, int reads, int writes, int requestBytes) {
+        capacity.count(table, reads, writes, requestBytes);
+      }
+    });
+    compute.publish(node);
+    return node::close;
+  }
+
+  ColocatedCompute compute() {
+    return compute;
   }
 
   void setComputeRuns(boolean runs) { computeRuns = runs; }

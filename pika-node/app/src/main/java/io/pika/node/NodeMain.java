@@ -239,7 +239,8 @@ public final class NodeMain implements AutoCloseable {
     PeerPool peers = closing(newPeerPool.get());
     ServerParts parts = new ServerParts(self, settings, topology, served, engine, node.transport, peers,
         timer, clock, System::nanoTime, random, control.attachments(), control.activation(),
-        settings.get(NodeSettings.WAKE_TIMEOUT), control.activation(), control.barrier());
+        settings.get(NodeSettings.WAKE_TIMEOUT), control.activation(), control.barrier(),
+        colocation.compute());
     NodeServer server = new NodeServer(parts);
     SentinelServer sentinel = new SentinelServer(parts, node.admin::isReady);
     PeerService peerService = server.peerService(control.backing());

@@ -75,6 +75,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -100,6 +101,7 @@ final class Roles implements AutoCloseable {
   private @Nullable GuardedObjectStore guarded;
   private volatile Supplier<Optional<String>> storeBlocker = Optional::empty;
   private @Nullable CommitPath commitPath;
+  private @Nullable NodeCapacity capacity;
 
   /** What replaces the leadership and the followers of classic tables on a compute node. */
   private record CommitPath(Admission admission, CommitQueues commits) {}
@@ -240,17 +242,18 @@ final class Roles implements AutoCloseable {
     SlotExecutor executor = engine.executor().orElseThrow();
     CapacityUnit unit = new CapacityUnit(settings.get(NodeSettings.UNIT_MILLICORES) / 1000.0,
         settings.get(NodeSettings.UNIT_CACHE));
-    NodeCapacity capacity = new NodeCapacity(
+    NodeCapacity measured = new NodeCapacity(
         new NodeCapacity.Options(server.self(), unit, Runtime.getRuntime().availableProcessors(),
             settings.get(NodeSettings.HOST_UNITS)),
         executor.store().pageCaches(), new ThreadCpu(), System::nanoTime);
-    capacity.follow(topology);
-    capacity.announceSuspectsBy(control::heartbeatNow);
-    executor.workers().observe(capacity::longCommandStarted);
-    server.observeScans(capacity::scanStarted);
-    control.reporting(heartbeat -> heartbeat.setCapacity(capacity.report()));
-    metrics.add(capacity);
-    return new Throttle(service, capacity, timer);
+    measured.follow(topology);
+    measured.announceSuspectsBy(control::heartbeatNow);
+    executor.workers().observe(measured::longCommandStarted);
+    server.observeScans(measured::scanStarted);
+    control.reporting(heartbeat -> heartbeat.setCapacity(measured.report()));
+    metrics.add(measured);
+    capacity = measured;
+    return new Throttle(service, measured, timer);
   }
 
   /** Empty if the node has neither clients nor stored tables. */
@@ -337,6 +340,7 @@ final class Roles implements AutoCloseable {
         () -> node.end().accept(ExitCode.RESTART));
     compute.start();
     closers.add(compute::close);
+    closers.add(colocation.publish(node.server(), Objects.requireNonNull(capacity)));
     metrics.add(compute);
     node.control().reporting(heartbeat -> heartbeat.setIdleMs(compute.idleMs()));
     if (colocation.rpc().isInProcess()) {

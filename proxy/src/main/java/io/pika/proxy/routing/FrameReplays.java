@@ -5,6 +5,8 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.pika.core.model.Table;
 import io.pika.proxy.activation.Activator;
+import io.pika.proxy.peer.PeerOutcome;
+import io.pika.proxy.peer.PeerStatus;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.RequestTag;
 import io.pika.proxy.peer.Upstream;
@@ -12,6 +14,7 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.StreakFrame;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * Sends the frames of serverless tables. If the reply to a frame with writes is lost, its commands are replayed one by one,
@@ -55,8 +58,12 @@ final class FrameReplays {
       };
       try {
         if (id.attempted(outcome)) {
-          replay(table, part, Unpooled.wrappedBuffer(ByteBufUtil.getBytes(frame)), protocol, id,
-              deadlineMs, finish);
+          replay(table, StreakFrame.commands(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(frame))), protocol,
+              id,
+              deadlineMs, replies -> {
+                part.replayed = replies;
+                finish.run();
+              });
         } else {
           finish.run();
         }
@@ -66,18 +73,30 @@ final class FrameReplays {
     });
   }
 
-  private void replay(Table table, SplitStreak.Part part, ByteBuf frame, int protocol, RequestId id,
-      long deadlineMs, Runnable finish) {
-    List<StreakFrame.Routed> commands = StreakFrame.commands(frame);
-    Reply[] replies = new Reply[part.commands];
+  ReplayableBatch open(Table table) {
+    return new ReplayableBatch(this, table, ids.open(table.id(), 0));
+  }
+
+  /** For a batch that was not sent as a frame. Closes the id. */
+  void replayLost(Table table, List<StreakFrame.Routed> commands, int protocol, RequestId id,
+      Consumer<List<Reply>> then) {
+    boolean _ = id.attempted(new PeerOutcome.Refused(PeerStatus.UNCONFIRMED, 0));
+    replay(table, commands, protocol, id, timer.nowMs() + activator.timeoutMs(), replies -> {
+      id.close();
+      then.accept(replies);
+    });
+  }
+
+  private void replay(Table table, List<StreakFrame.Routed> commands, int protocol, RequestId id,
+      long deadlineMs, Consumer<List<Reply>> then) {
+    Reply[] replies = new Reply[commands.size()];
     AtomicInteger missing = new AtomicInteger(replies.length);
     for (int i = 0; i < replies.length; i++) {
       int position = i;
       slots.replay(table, commands.get(i), protocol, id.part(position + 1), deadlineMs, reply -> {
         replies[position] = reply;
         if (missing.decrementAndGet() == 0) {
-          part.replayed = List.of(replies);
-          finish.run();
+          then.accept(List.of(replies));
         }
       });
     }

@@ -63,6 +63,7 @@ public final class Router {
   private final Broadcast broadcast;
   private final CrossSlotCommands crossSlot;
   private final Supplier<StreakRouter> streaks;
+  private final FrameReplays replays;
   private final Topology topology;
   private volatile @Nullable Coordinator coordinator;
 
@@ -101,7 +102,7 @@ public final class Router {
         this::routeSeparated,
         activator, ids, large);
     split = new Split(slots, options.maxValuesBytes());
-    FrameReplays replays = new FrameReplays(upstream, ids, slots, options, activator, timer);
+    replays = new FrameReplays(upstream, ids, slots, options, activator, timer);
     streaks = () -> new StreakRouter(self, upstream, options, stats, replays::send);
     Retries retries = new Retries(topology, timer);
     ranges = new RangeRouter(self, topology, local, upstream, timer, retries, options, stats, activator, ids);
@@ -159,6 +160,11 @@ public final class Router {
   /** A new one, for one thread. */
   public StreakRouter streakRouter() {
     return streaks.get();
+  }
+
+  /** Gives a batch of writes that this node runs itself, on a serverless table, the identity for a replay. */
+  public ReplayableBatch openBatch(Table table) {
+    return replays.open(table);
   }
 
   public RouterStats stats() {

@@ -49,6 +49,11 @@ final class EmptyEngine implements Engine {
   }
 
   @Override
+  public FastPath newCachedFastPath(int self) {
+    return new DecliningFastPath();
+  }
+
+  @Override
   public @Nullable Reply readFollower(int table, int slot, Request request, KeyHandler read) {
     return null;
   }
@@ -95,6 +100,11 @@ final class EmptyEngine implements Engine {
     @Override
     public void run() {
       // No batch was accepted.
+    }
+
+    @Override
+    public void discard() {
+      // The same.
     }
 
     @Override

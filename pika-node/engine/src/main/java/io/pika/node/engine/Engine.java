@@ -42,6 +42,9 @@ public sealed interface Engine permits StoreEngine, EmptyEngine {
    */
   FastPath newFastPath(int self);
 
+  /** The same for a loop that has another way to this node: a batch ends at a taken lock or an uncached key. */
+  FastPath newCachedFastPath(int self);
+
   /** Reads from a follower replica on this node. Null if the request must go to the leader. */
   @Nullable
   Reply readFollower(int table, int slot, Request request, KeyHandler read);

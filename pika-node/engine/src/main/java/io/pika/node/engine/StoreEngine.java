@@ -44,6 +44,11 @@ final class StoreEngine implements Engine {
   }
 
   @Override
+  public FastPath newCachedFastPath(int self) {
+    return new FastPathExecutor(self, executor, FastPathExecutor.Waits.NONE);
+  }
+
+  @Override
   public @Nullable Reply readFollower(int table, int slot, Request request, KeyHandler read) {
     return executor.oneSlot().readCopy(table, slot, request, read);
   }

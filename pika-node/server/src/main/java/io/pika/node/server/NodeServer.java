@@ -92,6 +92,7 @@ import io.pika.node.server.replica.ReplicaServer;
 import io.pika.node.server.routing.KeyRouter;
 import io.pika.node.server.routing.WatchCommand;
 import io.pika.node.server.session.ClientPauses;
+import io.pika.node.server.spi.ColocatedCompute;
 import io.pika.node.server.spi.ReplicaFreshness;
 import io.pika.node.server.spi.ServerParts;
 import io.pika.node.server.stats.KeyCounts;
@@ -229,7 +230,8 @@ public final class NodeServer implements AutoCloseable {
     router.coordinateWith(crossSlot::submit);
     this.streaks = ThreadLocal
         .withInitial(() -> new EventLoopFastPath(parts.engine().newFastPath(parts.self()),
-            router::streakRouter, new StatsBatch(statistics, parts.nanoTime())));
+            router::streakRouter, new StatsBatch(statistics, parts.nanoTime()), parts.colocated(),
+            router::openBatch));
     this.keyCounts = new KeyCounts(new KeyCountRequests(parts, router)::send, parts.timer());
     this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock());
     this.context = context(settings, scripts);
@@ -404,6 +406,11 @@ public final class NodeServer implements AutoCloseable {
             new PeerRequests(parts.engine(), jobs, ranges, parts.leadership(), pubSub, scripting, backing,
                 streaks::get, eventSettings::isOn, parts.random().nextLong(), activity, observers, held,
                 table -> parts.topology().table(table) instanceof Table known && known.slots() == 1)));
+  }
+
+  /** What the gateway in a compute node's process may call directly. */
+  public ColocatedCompute.Node asColocated(ColocatedCompute.Budgets budgets) {
+    return new ColocatedCompute.Node(parts, activity, eventSettings::isOn, budgets);
   }
 
   /** Starts listening for clients. @throws IOException the address cannot be listened on */

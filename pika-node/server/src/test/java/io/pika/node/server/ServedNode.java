@@ -32,6 +32,7 @@ import io.pika.node.engine.spi.Followers;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
 import io.pika.node.server.local.ForwardedBatches;
+import io.pika.node.server.spi.ColocatedCompute;
 import io.pika.node.server.spi.ServerParts;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.store.Store;
@@ -58,6 +59,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,9 @@ public final class ServedNode implements AutoCloseable {
 
   final Topology topology = new Topology();
   final Settings settings;
+  final ColocatedCompute colocated = new ColocatedCompute();
+  /** Of a neighbour. */
+  final AtomicInteger peerRequests = new AtomicInteger();
   public final NodeServer server;
   public volatile long peerDelayMs = 20;
   /** Added to the server's monotonic clock. */
@@ -93,16 +98,21 @@ public final class ServedNode implements AutoCloseable {
   final LocalAttachments attachments = new LocalAttachments(() -> List.of(topology));
 
   public ServedNode(Path directory, FsyncMode fsync, String... assignments) throws IOException {
-    this(directory, fsync, 1, null, assignments);
+    this(directory, fsync, 1, null, Followers.NOT_ASKED, assignments);
+  }
+
+  static ServedNode withFollowers(Path directory, Followers followers) throws IOException {
+    return new ServedNode(directory, FsyncMode.NO, 1, null, followers);
   }
 
   /** A node 2 that forwards what node 1 leads to it, by the shortest way. */
   public static ServedNode neighbour(Path directory, ServedNode leader) throws IOException {
-    return new ServedNode(directory, FsyncMode.NO, 2, new Direct(leader, leader.loops.next()));
+    return new ServedNode(directory, FsyncMode.NO, 2, new Direct(leader, leader.loops.next()),
+        Followers.NOT_ASKED);
   }
 
   private ServedNode(Path directory, FsyncMode fsync, int self, @Nullable Upstream upstream,
-      String... assignments) throws IOException {
+      Followers followers, String... assignments) throws IOException {
     settings = Settings.of(NodeSettings.SPEC, assignments);
     store = Store.open(directory, StoreOptions.DEFAULT.withLog(new LogOptions(fsync, 8 << 20, false)),
         Clock.systemUTC());
@@ -112,16 +122,24 @@ public final class ServedNode implements AutoCloseable {
         self);
     PeerTransport transport = new PeerTransport(loops, NioSocketChannel.class, NioServerSocketChannel.class,
         ByteBufAllocator.DEFAULT);
-    executor = new SlotExecutor(store, leadership, Followers.NOT_ASKED, new Workers("long-commands", 2, 256),
+    executor = new SlotExecutor(store, leadership, followers, new Workers("long-commands", 2, 256),
         readers);
     server = new NodeServer(new ServerParts(self, settings, topology, leadership, Engine.of(executor),
-        transport, upstream == null ? new SlowPeer() : upstream, timer,
+        transport, upstream == null ? new SlowPeer() : counted(upstream), timer,
         Clock.systemUTC(),
         () -> System.nanoTime() + skippedNanos,
         RANDOM, attachments, Waker.NONE, Duration.ofSeconds(30),
-        (tenant, number) -> databases.create(tenant, number), timeout -> barrier.await(timeout)));
+        (tenant, number) -> databases.create(tenant, number), timeout -> barrier.await(timeout),
+        colocated));
     address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     server.start();
+  }
+
+  private Upstream counted(Upstream upstream) {
+    return (node, request, callback) -> {
+      peerRequests.incrementAndGet();
+      upstream.send(node, request, callback);
+    };
   }
 
   /** All slots led here. */

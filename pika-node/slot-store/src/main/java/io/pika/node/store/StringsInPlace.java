@@ -103,6 +103,11 @@ public final class StringsInPlace {
     return batch;
   }
 
+  /** Keeps the open batch from reading a storage server in this process. */
+  public void useOnlyCaches() {
+    batch.meter().forbidReads();
+  }
+
   /** The batch has been committed. Nothing of it is kept. */
   public void close() {
     batch.forget();

@@ -122,7 +122,7 @@ public final class NodeCapacity implements MeterBinder {
     anyLimited = reservedUnits() > 0;
   }
 
-  boolean isExhausted(int id) {
+  public boolean isExhausted(int id) {
     TableCapacity table = tables.get(id);
     return table != null && (table.isExhausted() || (shared != null && shares.isExhausted(table.tenant)));
   }
@@ -151,6 +151,15 @@ public final class NodeCapacity implements MeterBinder {
         suspects.sentLargeRequest(request.table());
       }
     }
+  }
+
+  /** Counts a batch that has run without a peer request. A hot path. */
+  public void count(int id, int reads, int writes, int requestBytes) {
+    TableCapacity table = find(id);
+    if (table != null) {
+      table.workload.add(reads, writes, requestBytes);
+    }
+    chargeIfDue();
   }
 
   /** A script or another long command of the table has started. Returns what to call at its end. */

@@ -55,6 +55,12 @@ final class Workload {
     parsed.set(0);
   }
 
+  void add(int readCount, int writeCount, int requestBytes) {
+    estimatedNanos.add(REQUEST_NANOS + NANOS_PER_BYTE * requestBytes);
+    reads.add(readCount);
+    writes.add(writeCount);
+  }
+
   /** Counts a forwarded command or batch, and leaves the buffer unchanged. */
   void add(ByteBuf frame) {
     estimatedNanos.add(REQUEST_NANOS + NANOS_PER_BYTE * frame.readableBytes());

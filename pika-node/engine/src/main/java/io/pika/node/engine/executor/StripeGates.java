@@ -82,6 +82,17 @@ public final class StripeGates {
     return OPEN;
   }
 
+  /** Like {@link #lock(int[])}, but does not wait for short work either. Returns whether it holds the locks. */
+  public boolean tryLock(int[] stripes) {
+    for (int i = 0; i < stripes.length; i++) {
+      if (isClosed(stripes[i]) || !locks.tryLock(stripes[i], 0)) {
+        locks.unlock(Arrays.copyOf(stripes, i));
+        return false;
+      }
+    }
+    return true;
+  }
+
   private boolean lock(int stripe) {
     for (int looks = 1;; looks++) {
       Gate gate = gates.find(stripe);

@@ -32,6 +32,9 @@ public interface FastPath {
   /** Runs each added batch up to its first command that needs the general path. */
   void run();
 
+  /** Instead of {@link #run}: ends the added batches without running any command. */
+  void discard();
+
   /**
    * Calls back, at once or on another thread, when the replies of a batch that has run may be sent.
    *

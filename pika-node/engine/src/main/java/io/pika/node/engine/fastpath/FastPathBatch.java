@@ -24,6 +24,7 @@ public final class FastPathBatch {
   /** Null: it does not wait for the disk. */
   final @Nullable Waiter waiter;
   boolean waits;
+  boolean mayWrite;
   /** Null unless the replies are to be stored for a replay. */
   @Nullable RequestTag tag;
   int[] slots = NO_NUMBERS;
@@ -65,6 +66,16 @@ public final class FastPathBatch {
 
   public int table() {
     return table;
+  }
+
+  /** Whether any of its requests is a write. Known before it runs. */
+  public boolean mayWrite() {
+    return mayWrite;
+  }
+
+  /** Of the first command, which must have run. */
+  public int firstSlot() {
+    return slots[0];
   }
 
   /** How many of the first commands have run. The others have done nothing, and go the general way. */

@@ -52,6 +52,7 @@ public final class FastPathExecutor implements FastPath {
   private static final int BATCHES_ALIKE = 64;
 
   private final int self;
+  private final Waits waits;
   private final SlotExecutor general;
   private final Store store;
   private final Leadership leadership;
@@ -71,8 +72,19 @@ public final class FastPathExecutor implements FastPath {
   /** What one thread reads from the disk, and who waits for it. */
   private record Reading(ColdKeys keys, List<FastPathBatch> streaks) {}
 
+  /** What a run may wait for. */
+  public enum Waits {
+    /** Locks of short commands, and a storage server in this process. */
+    SHORT, NONE
+  }
+
   /** @param self this node's id */
   public FastPathExecutor(int self, SlotExecutor general) {
+    this(self, general, Waits.SHORT);
+  }
+
+  public FastPathExecutor(int self, SlotExecutor general, Waits waits) {
+    this.waits = waits;
     this.self = self;
     this.general = general;
     this.store = general.store();
@@ -122,8 +134,12 @@ public final class FastPathExecutor implements FastPath {
 
   private FastPathBatch added(int table, int protocol, ByteBuf replies, int from,
       FastPathBatch.@Nullable Waiter waiter) {
-    streaks.add(new FastPathBatch(table, protocol, replies, from, requests.size(), waiter));
-    return streaks.getLast();
+    FastPathBatch added = new FastPathBatch(table, protocol, replies, from, requests.size(), waiter);
+    for (int row = from; row < requests.size() && !added.mayWrite; row++) {
+      added.mayWrite = requests.command(row).spec().mayWrite();
+    }
+    streaks.add(added);
+    return added;
   }
 
   /** Whether all keys of the newest request are led here. */
@@ -152,14 +168,23 @@ public final class FastPathExecutor implements FastPath {
         begin(reading);
       }
     } finally {
-      for (FastPathBatch streak : streaks) {
-        streak.to = ran ? streak.to : streak.from;
-        end(streak);
-      }
-      streaks.clear();
-      readings.clear();
-      requests.keep(0);
+      endAll(ran);
     }
+  }
+
+  @Override
+  public void discard() {
+    endAll(false);
+  }
+
+  private void endAll(boolean ran) {
+    for (FastPathBatch streak : streaks) {
+      streak.to = ran ? streak.to : streak.from;
+      end(streak);
+    }
+    streaks.clear();
+    readings.clear();
+    requests.keep(0);
   }
 
   private boolean lockAndRun() {
@@ -170,7 +195,9 @@ public final class FastPathExecutor implements FastPath {
     }
     int[] stripes = wanted.takeAscending();
     boolean mayWrite = general.room().isThere();
-    if (general.gates().lock(stripes) != StripeGates.OPEN) {
+    if (waits == Waits.NONE
+        ? !general.gates().tryLock(stripes)
+        : general.gates().lock(stripes) != StripeGates.OPEN) {
       return false;
     }
     try {
@@ -186,6 +213,9 @@ public final class FastPathExecutor implements FastPath {
     FastPathCommands running = commandsFor(requests.size());
     StringsInPlace strings = running.strings();
     Batch batch = strings.open(requests.size());
+    if (waits == Waits.NONE) {
+      strings.useOnlyCaches();
+    }
     boolean done = false;
     try {
       batch.expect(requests.size(), bytes(0, requests.size()));

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One connection's streaks, see {@link FastPathExecutor}. What has been read is left lying until the turn ends; then streaks are taken from its
  * front, and the rest is dispatched. A streak has one place in the order of replies, unless it is answered at once. While one is at other nodes or waits for the disk, nothing is dispatched.
- * The pipelines of a serverless table leave as frames instead, one after the other. On the connection's event loop, but for {@link #answer}.
+ * The pipelines of a serverless table leave as frames instead, one after the other, unless they can run as {@link ColocatedBatches}.
+ * On the connection's event loop, but for {@link #answer}.
  */
 final class ClientFastPath implements FastPathBatch.Waiter {
   /** Stands for all requests of a streak, and names no command: those are counted here. */
@@ -45,6 +46,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
   private final ClientInput input;
   private final IntFunction<ByteBuf> buffers = this::buffer;
   final DeferredRequests deferred;
+  final ColocatedBatches colocated;
   private boolean isDue;
   private boolean isAway;
   private int commandsAway;
@@ -64,6 +66,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     this.connection = connection;
     this.input = input;
     this.deferred = new DeferredRequests(server.dispatcher(), connection);
+    this.colocated = new ColocatedBatches(connection, this);
   }
 
   /** Nothing of the connection is under way, and it has read. Whether that is left for {@link #add}. */
@@ -149,18 +152,20 @@ final class ClientFastPath implements FastPathBatch.Waiter {
   /** Adds a streak if there is one. {@link #end} is called when the executor has run. */
   void add(EventLoopFastPath loop) {
     Session session = connection.session();
-    Table table = isDue && !isAway && !isServerless() && connection.replies().hasRoom()
-        && connection.batch().waiting().hasRoom() && connection.memory().hasRoom()
-            ? server.dispatcher().tableOfStreaks(session, input.unread())
-            : null;
+    boolean isServerless = isServerless();
+    Table table = isDue && !isAway && (!isServerless || colocated.isWorthTrying(loop, input.unread()))
+        && connection.replies().hasRoom() && connection.batch().waiting().hasRoom()
+        && connection.memory().hasRoom() ? server.dispatcher().tableOfStreaks(session, input.unread()) : null;
     if (table == null || !meter().beginBatch(input.unread().readableBytes())) {
       return;
     }
     session.routesBy(table.partitionVersion());
     StreakRequests.Filter filter = server.dispatcher().fastPathFilter(session);
-    running = loop.executor().add(table, session.protocol(), input.unread(), filter, buffers,
-        hasWaited ? null : this);
-    if (running == null && !session.readsCopies()) {
+    running = isServerless
+        ? colocated.add(loop, table, input.unread(), filter, buffers)
+        : loop.executor().add(table, session.protocol(), input.unread(), filter, buffers,
+            hasWaited ? null : this);
+    if (running == null && !isServerless && !session.readsCopies()) {
       sendAway(table, filter, loop);
     }
     if (running == null && !isAway) {
@@ -218,6 +223,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
       return false;
     }
     running = null;
+    boolean awaitsCompute = colocated.ran();
     isAway = streak.waits();
     hasWaited = isAway;
     meter().endBatch(streak.requestUnits(), streak.size() == 0 ? 0 : streak.replies().readableBytes());
@@ -233,16 +239,34 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     }
     ByteBuf requests = input.take(streak.requestBytes());
     PendingReply place = connection.expectReply(ALL).endsBatchWith(streak.lastRequestUnits());
-    DelayedReplyBytes waiting = connection.batch().waiting();
-    long counted = streak.isSafe() ? 0 : waiting.add(streak.replies().readableBytes());
-    loop.executor().whenSafe(streak, instead -> {
-      try {
-        answer(streak, requests, place, instead);
-      } finally {
-        waiting.remove(counted);
+    if (streak.isSafe()) {
+      answer(streak, requests, place, null);
+    } else {
+      DelayedReplyBytes waiting = connection.batch().waiting();
+      long counted = waiting.add(streak.replies().readableBytes());
+      if (awaitsCompute) {
+        awaitCompute(streak, requests, place, () -> waiting.remove(counted));
+        return false;
       }
-    });
+      loop.executor().whenSafe(streak, instead -> {
+        try {
+          answer(streak, requests, place, instead);
+        } finally {
+          waiting.remove(counted);
+        }
+      });
+    }
     return streak.isWhole() && StreakRequests.mayBegin(input.unread());
+  }
+
+  private void awaitCompute(FastPathBatch streak, ByteBuf requests, PendingReply place, Runnable answered) {
+    isAway = true;
+    commandsAway = streak.size();
+    colocated.await(requests, place, () -> {
+      isAway = false;
+      commandsAway = 0;
+      answered.run();
+    });
   }
 
   /** Mostly it is all that the client has sent, and nothing is left to wait for or to note. */
@@ -260,7 +284,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
   }
 
   /** Any thread. */
-  private void answer(FastPathBatch streak, ByteBuf requests, PendingReply place, Reply.@Nullable Err error) {
+  void answer(FastPathBatch streak, ByteBuf requests, PendingReply place, Reply.@Nullable Err error) {
     try {
       count(streak.commands(), requests, place);
       if (error != null) {
@@ -297,7 +321,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     }
   }
 
-  private Request parse(ByteBuf requests) {
+  Request parse(ByteBuf requests) {
     try {
       return Objects.requireNonNull(RequestParser.inPlace(server.limits().request()).next(requests));
     } catch (ProtocolException e) {

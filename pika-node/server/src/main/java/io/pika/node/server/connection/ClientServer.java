@@ -16,6 +16,7 @@ import io.pika.node.gateway.region.Translator;
 import io.pika.node.server.session.Addresses;
 import io.pika.node.server.socket.ProxyProtocol;
 import io.pika.node.server.socket.ReadBuffers;
+import io.pika.node.server.stats.TrafficMeter;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.Probes;
 import java.io.IOException;
@@ -106,7 +107,7 @@ public final class ClientServer {
       ClientTls.findTenant(channel, tenantDomain, client.session());
     }
     protocol.addHandlers(client);
-    channel.pipeline().addLast(new TrafficMeter(context.statistics(), client.session()), client);
+    channel.pipeline().addLast(new TrafficMeter(context.statistics(), client.session()::table), client);
   }
 
   /** As anetKeepAlive of Redis: the first probe after the time, then a third of it between probes. */

@@ -109,7 +109,7 @@ public final class EventLoopBatcher {
       EventLoopFastPath loop = streaks.get();
       List<ClientConnection> again = List.of();
       for (int from = 0, to = 0; from < due.size(); from = to) {
-        while (to < due.size() && loop.executor().hasRoom()) {
+        while (to < due.size() && loop.hasRoom()) {
           addStreak(due.get(to++), loop);
         }
         loop.run();

@@ -79,6 +79,9 @@ public final class ServerContext {
     String code = reply.errorCode();
     if (code != null) {
       statistics.error(pending.table(), code);
+      if (code.equals("IOERR")) {
+        connection.streaks().colocated.stop();
+      }
     }
     if (command == null) {
       return;

@@ -1,8 +1,12 @@
 package io.pika.node.server.local;
 
+import io.pika.core.model.Table;
 import io.pika.node.engine.fastpath.FastPath;
+import io.pika.node.server.spi.ColocatedCompute;
 import io.pika.node.server.stats.StatsBatch;
+import io.pika.proxy.routing.ReplayableBatch;
 import io.pika.proxy.routing.StreakRouter;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +17,16 @@ public final class EventLoopFastPath {
   private final Supplier<StreakRouter> routers;
   /** Of those that are answered as soon as they have run. */
   private final StatsBatch tally;
+  private final ColocatedCompute compute;
+  private final Function<Table, ReplayableBatch> ids;
+  private @Nullable ColocatedFastPath colocated;
   /** Null: all keys were led here so far. */
   private @Nullable StreakRouter router;
 
-  public EventLoopFastPath(FastPath executor, Supplier<StreakRouter> routers, StatsBatch tally) {
+  public EventLoopFastPath(FastPath executor, Supplier<StreakRouter> routers, StatsBatch tally,
+      ColocatedCompute compute, Function<Table, ReplayableBatch> ids) {
+    this.compute = compute;
+    this.ids = ids;
     this.executor = executor;
     this.forwarded = new ForwardedBatches(executor);
     this.routers = routers;
@@ -40,10 +50,27 @@ public final class EventLoopFastPath {
     return router;
   }
 
+  /** Null unless a compute node runs in this process. */
+  public @Nullable ColocatedFastPath colocated() {
+    ColocatedCompute.Node node = compute.node();
+    if (colocated == null || colocated.isOutdated(node)) {
+      colocated = node == null ? null : new ColocatedFastPath(node, ids);
+    }
+    return colocated;
+  }
+
+  /** Whether another streak may be added before the next run. */
+  public boolean hasRoom() {
+    return executor.hasRoom() && (colocated == null || colocated.hasRoom());
+  }
+
   /** Runs all that have been added, and answers those that were forwarded. */
   public void run() {
     try {
       executor.run();
+      if (colocated != null) {
+        colocated.run();
+      }
     } finally {
       forwarded.end();
     }

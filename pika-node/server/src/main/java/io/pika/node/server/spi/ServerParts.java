@@ -27,13 +27,13 @@ import java.util.function.LongSupplier;
 public record ServerParts(int self, Settings settings, Topology topology, Leadership leadership,
     Engine engine, PeerTransport transport, Upstream upstream, PeerTimer timer, Clock clock,
     LongSupplier nanoTime, SecureRandom random, Attachments attachments, Waker waker,
-    Duration wakeTimeout, ManagerDatabases databases, TopologyBarrier barrier) {
+    Duration wakeTimeout, ManagerDatabases databases, TopologyBarrier barrier, ColocatedCompute colocated) {
   /** For a node that cannot wake serverless tables. */
   public ServerParts(int self, Settings settings, Topology topology, Leadership leadership, Engine engine,
       PeerTransport transport, Upstream upstream, PeerTimer timer, Clock clock,
       LongSupplier nanoTime, SecureRandom random, Attachments attachments) {
     this(self, settings, topology, leadership, engine, transport, upstream, timer, clock, nanoTime,
         random, attachments, Waker.NONE, settings.get(NodeSettings.REQUEST_TIMEOUT), ManagerDatabases.NONE,
-        TopologyBarrier.NONE);
+        TopologyBarrier.NONE, new ColocatedCompute());
   }
 }

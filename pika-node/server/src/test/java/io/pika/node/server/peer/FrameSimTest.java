@@ -13,6 +13,7 @@ import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.Tagged;
 import io.pika.node.server.local.EventLoopFastPath;
+import io.pika.node.server.spi.ColocatedCompute;
 import io.pika.node.server.stats.Statistics;
 import io.pika.node.server.stats.StatsBatch;
 import io.pika.node.store.InternalKeys;
@@ -82,7 +83,9 @@ class FrameSimTest {
       Engine engine = Engine.of(node.executor);
       EventLoopFastPath fastPath = new EventLoopFastPath(engine.newFastPath(1), () -> {
         throw new AssertionError("a compute node routes nothing");
-      }, new StatsBatch(new Statistics(), () -> 0));
+      }, new StatsBatch(new Statistics(), () -> 0), new ColocatedCompute(), _ -> {
+        throw new AssertionError("a compute node has no clients");
+      });
       this.node = node;
       this.tasks = new PeerTasks(engine, node.loop, () -> true, held,
           task -> ((ForwardedFrame.CommandReply) task.reply()).end());

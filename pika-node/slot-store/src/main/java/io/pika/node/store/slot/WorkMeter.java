@@ -155,6 +155,11 @@ public final class WorkMeter implements ReadBudget {
     readNanos = 0;
   }
 
+  /** Until {@link #renewReads}, a key that is not cached is a miss. */
+  public void forbidReads() {
+    readNanos = MAX_READ_NANOS;
+  }
+
   private void touch(long bytes) {
     touchedBytes += bytes;
     if (touchedBytes >= nextReportBytes) {

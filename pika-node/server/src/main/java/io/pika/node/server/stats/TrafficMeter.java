@@ -1,23 +1,21 @@
-package io.pika.node.server.connection;
+package io.pika.node.server.stats;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
-import io.pika.node.server.session.Session;
-import io.pika.node.server.stats.Statistics;
-import io.pika.node.server.stats.Traffic;
+import java.util.function.IntSupplier;
 
 /** Counts a connection and its bytes for the table that it is on. A hot path. */
-final class TrafficMeter extends ChannelDuplexHandler {
+public final class TrafficMeter extends ChannelDuplexHandler {
   private final Statistics statistics;
-  private final Session session;
+  private final IntSupplier sessionTable;
   private int table;
   private Traffic traffic;
 
-  TrafficMeter(Statistics statistics, Session session) {
+  public TrafficMeter(Statistics statistics, IntSupplier sessionTable) {
     this.statistics = statistics;
-    this.session = session;
+    this.sessionTable = sessionTable;
     this.traffic = enterTable();
   }
 
@@ -35,14 +33,14 @@ final class TrafficMeter extends ChannelDuplexHandler {
   }
 
   private Traffic traffic() {
-    if (table != session.table()) {
+    if (table != sessionTable.getAsInt()) {
       traffic = enterTable();
     }
     return traffic;
   }
 
   private Traffic enterTable() {
-    table = session.table();
+    table = sessionTable.getAsInt();
     Traffic entered = statistics.of(table).traffic;
     entered.connected();
     return entered;
