@@ -10,7 +10,7 @@ info:
 security: [{token: []}, {session: []}]
 paths:
   /api/v1/cluster:
-    get: {summary: Get cluster status, x-role: viewer, responses: {"200": {description: Counts and versions}, default: {$ref: "#/components/responses/Error"}}}
+    get: {summary: Get cluster status, x-role: viewer, responses: {"200": {description: "Counts, versions, standalone, and the live nodes' memoryUsedBytes, diskUsedBytes and diskFreeBytes"}, default: {$ref: "#/components/responses/Error"}}}
   /api/v1/version:
     get: {summary: Get the manager's version, x-role: viewer, responses: {"200": {description: The version}, default: {$ref: "#/components/responses/Error"}}}
   /api/v1/upgrade:
@@ -392,7 +392,7 @@ paths:
     get:
       summary: Get the addresses at which applications reach a table
       x-role: viewer
-      responses: {"200": {description: "{host, port, tls, url, httpUrl}; url has PASSWORD as a placeholder"}, default: {$ref: "#/components/responses/Error"}}
+      responses: {"200": {description: "{host, port, tls, url, httpUrl, tokenScope}; url has PASSWORD as a placeholder. tokenScope is table, or databases if a token reaches all of the tenant's databases 0 to 15"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/access-tokens:
     parameters: [{$ref: "#/components/parameters/table"}]
     post:
@@ -400,7 +400,7 @@ paths:
       description: Only this response has the password and the token. Deleting the user revokes them. A tenant's db0 to db15 are created if needed.
       x-role: operator
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [name], properties: {name: {type: string}, readOnly: {type: boolean, default: false}}}}}}
-      responses: {"201": {description: "{name, readOnly, user, password, token, url, host, port, tls, httpUrl}"}, default: {$ref: "#/components/responses/Error"}}
+      responses: {"201": {description: "{name, readOnly, user, password, token, url, host, port, tls, httpUrl, tokenScope}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/query:
     parameters: [{$ref: "#/components/parameters/table"}]
     post:
@@ -1543,6 +1543,7 @@ components:
         token: {type: string, description: Token name}
         role: {type: string, enum: [admin, operator, viewer]}
         csrf: {type: string, description: Value for X-Pika-Csrf; absent with bearer authentication}
+        standalone: {type: boolean, description: Whether this is a standalone server; absent with bearer authentication}
         expiresAt: {type: string, format: date-time, description: "Idle expiry of the session, or expiry of the token; absent if there is none"}
     AuditEntry:
       type: object

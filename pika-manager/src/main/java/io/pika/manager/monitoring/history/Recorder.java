@@ -12,6 +12,7 @@ import io.pika.manager.control.NodeReports;
 import io.pika.manager.control.Term;
 import io.pika.manager.jobs.scaling.CapacityReports;
 import io.pika.manager.monitoring.status.MetadataAlerts;
+import io.pika.manager.monitoring.status.ResourceTotals;
 import io.pika.manager.monitoring.status.ServerlessAlerts;
 import io.pika.manager.monitoring.status.ServerlessStatus;
 import io.pika.manager.monitoring.status.Tiering;
@@ -207,7 +208,8 @@ public final class Recorder implements AutoCloseable {
         }
       }
     }
-    figures.put(Subject.CLUSTER, all);
+    figures.put(Subject.CLUSTER, new Figures(all.activity(), ResourceTotals.of(term).memoryUsedBytes(),
+        all.disk(), all.connections(), all.keys()));
     for (int id : tables(term)) {
       TableRecord table = term.state().table(id);
       Activities.Size size = table == null ? null : activities.size(table);

@@ -93,8 +93,7 @@ public final class SessionApi {
       throw refused();
     }
     call.answer(200, view(call.term().state().access().account(begun.account()),
-        call.term().state().token(begun.token()), begun).put("csrf", LoginCookie.csrfOf(secret))
-        .put("currency", currency(call)));
+        call.term().state().token(begun.token()), begun).setAll(forConsole(call, secret)));
   }
 
   /** Counts a single sign-on against its address, until {@link #beginExternal} succeeds. */
@@ -130,8 +129,11 @@ public final class SessionApi {
     }
   }
 
-  private static String currency(Call call) {
-    return call.term().metering().options().prices().currency();
+  /** What the console needs before it shows its first page. */
+  private static ObjectNode forConsole(Call call, String secret) {
+    return Call.object().put("csrf", LoginCookie.csrfOf(secret))
+        .put("currency", call.term().metering().options().prices().currency())
+        .put("standalone", !call.term().serverless().sharing().hasDedicatedNodes());
   }
 
   private static String text(@Nullable String value) {
@@ -204,7 +206,7 @@ public final class SessionApi {
         call.term().state().token(caller.token()), caller.login());
     String secret = caller.login() == null ? null : call.loginSecret();
     if (secret != null) {
-      json.put("csrf", LoginCookie.csrfOf(secret)).put("currency", currency(call));
+      json.setAll(forConsole(call, secret));
     }
     call.answer(200, json);
   }

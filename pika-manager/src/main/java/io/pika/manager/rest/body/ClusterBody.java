@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 public record ClusterBody(String clusterId, String manager, String managerStartedAt, String createdAt,
     String softwareVersion, long topologyVersion, int tables, int tenants, int runningJobs, int featureLevel,
     @Nullable String grafanaUrl, Nodes nodes, long slots, long keys, long operations, long connections,
-    @JsonUnwrapped Traffic traffic) {
+    @JsonUnwrapped Traffic traffic, boolean standalone, long memoryUsedBytes, long diskUsedBytes,
+    long diskFreeBytes) {
   public record Nodes(int alive, int dead, int suspect, long behind) {}
 
   public record Traffic(double operationsPerSecond, long latencyP50Us, long latencyP99Us) {}

@@ -2,6 +2,7 @@ package io.pika.manager.rest.cluster;
 
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.manager.control.Term;
+import io.pika.manager.monitoring.status.ResourceTotals;
 import io.pika.manager.plan.Health;
 import io.pika.manager.rest.body.ClusterBody;
 import io.pika.manager.rest.http.Call;
@@ -44,6 +45,7 @@ public final class ClusterApi {
     var nodes = new ClusterBody.Nodes(Collections.frequency(health, Health.ALIVE),
         Collections.frequency(health, Health.DEAD), Collections.frequency(health, Health.SUSPECT),
         heartbeats.stream().filter(each -> each.getAppliedVersion() < topology).count());
+    ResourceTotals totals = ResourceTotals.of(term);
     return new ClusterBody(state.cluster().clusterId(), self.url(), Views.time(self.startedAtMs()),
         Views.time(state.cluster().createdAtMs()), version, topology, state.tables().size(),
         state.tenants().size(), state.runningJobs().size(), state.config().featureLevel(),
@@ -52,7 +54,8 @@ public final class ClusterApi {
         heartbeats.stream().mapToLong(HeartbeatRequest::getKeys).sum(),
         heartbeats.stream().mapToLong(HeartbeatRequest::getOperations).sum(),
         heartbeats.stream().mapToLong(HeartbeatRequest::getConnections).sum(),
-        Views.traffic(term.reports().activities().cluster()));
+        Views.traffic(term.reports().activities().cluster()), !term.serverless().sharing().hasDedicatedNodes(),
+        totals.memoryUsedBytes(), totals.diskUsedBytes(), totals.diskFreeBytes());
   }
 
   private void version(Call call) {

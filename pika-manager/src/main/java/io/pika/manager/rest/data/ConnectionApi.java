@@ -61,7 +61,8 @@ public final class ConnectionApi {
     String tenant = TenantNames.tenantOf(table.name());
     ObjectNode json = Call.object().put("host", endpoint.host(tenant))
         .put("port", endpoint.announced().getPort())
-        .put("tls", endpoint.announced().getTls());
+        .put("tls", endpoint.announced().getTls())
+        .put("tokenScope", table.details().tenancy().sharesServer() ? "databases" : "table");
     endpoint.httpUrl(tenant).ifPresent(url -> json.put("httpUrl", url));
     return json;
   }

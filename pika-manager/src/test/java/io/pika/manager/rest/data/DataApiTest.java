@@ -68,6 +68,7 @@ class DataApiTest {
     JsonNode made = acme.ok("POST", "/tables/orders/access-tokens", "{'name':'web'}");
 
     String password = made.path("password").asString();
+    assertThat(made.path("tokenScope").asString()).isEqualTo("table");
     assertThat(made.path("httpUrl").asString()).isEqualTo("https://acme.db.example:443");
     assertThat(made.path("url").asString())
         .isEqualTo("rediss://acme%2Fweb%4016:" + password + "@acme.db.example:6379");
