@@ -16,6 +16,7 @@ import { RegionsPage } from './pages/regions';
 import { RevisionsPage } from './pages/revisions';
 import { ServerlessPage } from './pages/serverless';
 import { SettingsPage } from './pages/settings';
+import { StoragePage } from './pages/storage';
 import { NewTablePage } from './pages/table-new';
 import { TablePage } from './pages/table';
 import { TablesPage } from './pages/tables';
@@ -28,7 +29,7 @@ import { Icon, type IconName } from './ui/icons';
 import { note, Notes } from './ui/orders';
 import { Button, Page, Quiet } from './ui/parts';
 import { Link, usePlace } from './ui/route';
-import { useOwnTenant } from './ui/scope';
+import { useOwnTenant, useStandalone } from './ui/scope';
 import { dark, paint } from './ui/theme';
 import { UsagePanel } from './ui/usage';
 import { forget, who } from './ui/who';
@@ -43,6 +44,7 @@ const PLACES: { path: string; icon: IconName; title: Key }[] = [
   { path: 'regions', icon: 'regions', title: 'regions' },
   { path: 'tenants', icon: 'tenants', title: 'tenants' },
   { path: 'usage', icon: 'usage', title: 'usage' },
+  { path: 'storage', icon: 'nodes', title: 'storage' },
   { path: 'backups', icon: 'backups', title: 'backups' },
   { path: 'jobs', icon: 'jobs', title: 'jobs' },
   { path: 'timeline', icon: 'timeline', title: 'timeline' },
@@ -52,6 +54,12 @@ const PLACES: { path: string; icon: IconName; title: Key }[] = [
 ];
 
 const TENANT_PLACES = new Set(['', 'tables', 'usage', 'backups', 'jobs', 'access', 'settings']);
+const CLUSTER_PLACES = new Set(['nodes', 'serverless', 'revisions']);
+
+function applies(path: string, tenant: string | undefined, standalone: boolean): boolean {
+  if (tenant) return TENANT_PLACES.has(path);
+  return standalone ? !CLUSTER_PLACES.has(path) : path !== 'storage';
+}
 
 export function App() {
   const known = useStore(who);
@@ -71,9 +79,10 @@ function Opening() {
 function Frame() {
   const [first = '', ...rest] = usePlace();
   const tenant = useOwnTenant();
+  const standalone = useStandalone();
   // Until the first answer, empty lists would look like an empty cluster.
   const isLoading = useStore(heardAtMs) === 0;
-  const places = PLACES.filter((each) => !tenant || TENANT_PLACES.has(each.path));
+  const places = PLACES.filter((each) => applies(each.path, tenant, standalone));
   const ownPage = tenant !== undefined && first === 'tenants' && rest[0] === tenant;
   const place = places.find((each) => each.path === (ownPage ? '' : first));
   useEffect(() => {
@@ -85,7 +94,7 @@ function Frame() {
       <nav class="rail" aria-label={t('pages')}>
         <Link to="/" class="brand" aria-label="Pika"><img src="/icon.svg" alt="" width="26" height="26" /><b>Pika</b></Link>
         <ul>
-          {places.map((each) => (
+          {places.filter((each) => !standalone || each.path !== 'regions').map((each) => (
             <li key={each.path}>
               <Link to={`/${each.path}`} aria-current={each === place ? 'page' : undefined}><Icon name={each.icon} /><span>{t(each.title)}</span></Link>
             </li>
@@ -106,8 +115,9 @@ function pageOf(first: string | undefined, rest: string[], tenant?: string): Com
   switch (first) {
     case '': return tenant ? <TenantPage name={tenant} /> : <OverviewPage />;
     case 'nodes': return name ? <NodePage key={name} id={Number(name)} /> : <NodesPage />;
-    case 'tables': return !name ? <TablesPage /> : name === 'new' && !view ? <NewTablePage /> : <TablePage key={name} name={name} view={view ?? 'slots'} />;
+    case 'tables': return !name ? <TablesPage /> : name === 'new' && !view ? <NewTablePage /> : <TablePage key={name} name={name} view={view ?? 'home'} />;
     case 'serverless': return name === 'new' ? <NewTablePage initialKind="serverless" /> : <ServerlessPage />;
+    case 'storage': return <StoragePage />;
     case 'revisions': return <RevisionsPage />;
     case 'regions': return <RegionsPage />;
     case 'tenants': return !name ? <TenantsPage /> : view === 'new-table' ? <NewTablePage initialKind="serverless" tenant={name} /> : <TenantPage name={name} view={view} />;

@@ -18,6 +18,8 @@ export interface Endpoint {
   tls: boolean;
   url: string;
   httpUrl?: string;
+  /** `databases`: a token reaches all of the tenant's databases 0 to 15. */
+  tokenScope?: 'table' | 'databases';
 }
 
 export interface AccessToken extends Endpoint {

@@ -18,6 +18,7 @@ export interface Session {
   tenant?: string;
   csrf?: string;
   currency?: string;
+  standalone?: boolean;
   expiresAt?: string;
 }
 
@@ -32,6 +33,10 @@ export interface Cluster {
   runningJobs: number;
   nodes: Record<NodeState | 'behind', number>;
   grafanaUrl?: string;
+  /** Of the live nodes. A standalone server counts once. */
+  memoryUsedBytes?: number;
+  diskFreeBytes?: number;
+  standalone?: boolean;
 }
 
 export interface Node {

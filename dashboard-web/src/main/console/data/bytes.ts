@@ -12,9 +12,23 @@ export function fromText(text: string): Bytes {
   return Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join('');
 }
 
+export function toArray(bytes: Bytes): Uint8Array<ArrayBuffer> {
+  return new Uint8Array(bytes.length).map((_, at) => bytes.charCodeAt(at));
+}
+
+/** The start of a value may end inside a UTF-8 sequence, which would make all of it look binary. */
+export function trimmedUtf8(start: Bytes): Bytes {
+  return start.replace(/[\u00c0-\u00ff][\u0080-\u00bf]{0,3}$/, '');
+}
+
+/** Matches exactly these bytes in a glob pattern. */
+export function globOf(bytes: Bytes): Bytes {
+  return bytes.replace(/[*?[\]\\]/g, '\\$&');
+}
+
 function decode(bytes: Bytes): string | undefined {
   try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(toArray(bytes));
   } catch {
     return undefined;
   }

@@ -1,7 +1,7 @@
 /** Reads a table's change feed, which does not wake it. */
 import type { Value } from '../api/data';
 import { ApiError } from '../api/request';
-import type { Bytes } from './bytes';
+import { globOf, type Bytes } from './bytes';
 import { bytes, list, read } from './client';
 import type { Page } from './keys';
 
@@ -38,7 +38,7 @@ function mergeFlushes(changes: Change[]): Change[] {
 
 /** The changes of one key and the flushes, oldest first. */
 export async function findChanges(table: string, key: Bytes, cursor: string, round = 1): Promise<Page<Change>> {
-  const page = await readPage(table, cursor, key.replace(/[*?[\]\\]/g, '\\$&'), PAGE_SIZE);
+  const page = await readPage(table, cursor, globOf(key), PAGE_SIZE);
   if (page.items.length === 0 && page.next !== undefined && round < MAX_ROUNDS) return findChanges(table, key, page.next, round + 1);
   return { ...page, items: mergeFlushes(page.items) };
 }

@@ -1,7 +1,9 @@
 /** Changes of a key that apply only if what the page has shown is still there. One script checks and writes, so nothing comes between. */
 import type { Bytes } from './bytes';
 import { bytes, list, write, type Command, type Source } from './client';
-import { addCommand, lengthCommand, MAX_STRING_BYTES, textCommand, type CollectionType, type Element, type KeyFacts, type TextType } from './keys';
+import type { JsonNode } from './json';
+import { addCommand, lengthCommand, textCommand, type CollectionType, type Element, type KeyFacts, type TextType } from './keys';
+import { CLIP_BYTES, MAX_EDIT_BYTES } from './values';
 
 /** Stands for nil, and for an error such as WRONGTYPE. */
 export const ABSENT = undefined;
@@ -38,9 +40,10 @@ for i = 1, tonumber(take()) do
   local expected = take()
   local reply = run()
   if type(reply) == 'table' then reply = reply.ok elseif type(reply) == 'number' then reply = string.format('%.0f', reply) end
+  if reply and #reply > ${MAX_EDIT_BYTES} then reply = string.sub(reply, 1, ${CLIP_BYTES}) .. redis.sha1hex(reply) end
   local text = reply and '=' .. reply or ''
   changed = changed or text ~= expected
-  found[i] = string.sub(text, 1, ${MAX_STRING_BYTES + 2})
+  found[i] = text
 end
 if changed then return found end
 local from, to = take(), take()
@@ -82,6 +85,23 @@ export function saveText(key: Bytes, type: TextType, shown: Bytes, edited: Bytes
 export function setTtl(key: Bytes, shown: KeyFacts, ttl: string): Edit {
   const checks: Check[] = [hasType(key, shown.type), { about: 'expiry', read: ['PEXPIRETIME', key], expected: shown.expireAtMs }];
   return { key, checks, writes: [ttl ? ['EXPIRE', key, ttl] : ['PERSIST', key]] };
+}
+
+/** The TTL is in seconds, or empty. */
+export function setFieldTtl(key: Bytes, shown: Element, ttl: string): Edit {
+  const field = ['FIELDS', '1', shown.id];
+  return { key, checks: isUnchanged(key, 'hash', shown), writes: [ttl ? ['HEXPIRE', key, ttl, ...field] : ['HPERSIST', key, ...field]] };
+}
+
+/** A path with an array index means another node once the array has shifted. */
+const hasNode = (key: Bytes, { path, text }: JsonNode): Check => ({ ...hasValue(['JSON.GET', key, path], `[${text}]`), always: true });
+
+export function setJsonNode(key: Bytes, shown: JsonNode, edited: Bytes): Edit {
+  return { key, checks: [hasNode(key, shown)], writes: [['JSON.SET', key, shown.path, edited]] };
+}
+
+export function removeJsonNode(key: Bytes, shown: JsonNode): Edit {
+  return { key, checks: [hasNode(key, shown)], writes: [['JSON.DEL', key, shown.path]] };
 }
 
 /** A key may be too large to compare, so its size stands for its value. */

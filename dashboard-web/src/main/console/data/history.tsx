@@ -8,6 +8,7 @@ import { t } from '../words/words';
 import { preview, type Bytes } from './bytes';
 import { findAround, findChanges, type Change } from './changes';
 import { bytes } from './client';
+import { typeName } from './keys';
 import { usePages } from './pages';
 
 const TYPING_PAUSE_MS = 400;
@@ -24,7 +25,7 @@ export function TimeControl({ asOf, onChange }: { asOf?: string; onChange: (asOf
       <form class="key-search" onSubmit={submit}>
         <Text label={t('past.asOf')} value={typed} onInput={setTyped} placeholder={t('past.examples')} maxLength={64} />
         <Button type="submit" disabled={momentMs(typed, 0) === undefined}>{t('past.show')}</Button>
-        <Button disabled={!asOf} onClick={() => onChange()}>{t('past.present')}</Button>
+        {asOf && <Button onClick={() => onChange()}>{t('past.present')}</Button>}
       </form>
       {asOf && <p class="notice">{t('past.readOnly', { time: exactClock(Date.parse(asOf)) })}</p>}
     </Card>
@@ -38,14 +39,14 @@ interface ListProps {
 
 function ChangeList({ changes, undoneAfterMs = Infinity, action, onChoose }: ListProps & { changes: Change[]; undoneAfterMs?: number }): JSX.Element {
   return (
-    <table class="elements changes">
+    <table class="elements stacked changes">
       <thead><tr><th>{t('past.time')}</th><th>{t('past.change')}</th><th>{t('data.value')}</th><td /></tr></thead>
       <tbody>
         {changes.map((change) => (
           <tr key={change.cursor}>
             <td>{exactClock(change.timeMs)} {change.timeMs > undoneAfterMs && <Badge>{t('past.undone')}</Badge>}</td>
             <td>{t(`changeOp.${change.op}`)} <code>{preview(change.key)}</code></td>
-            <td>{change.value === null ? change.op === 'put' && <Badge>{change.type}</Badge> : <code>{preview(bytes(change.value))}</code>}</td>
+            <td>{change.value === null ? change.op === 'put' && <Badge>{typeName(change.type)}</Badge> : <code>{preview(bytes(change.value))}</code>}</td>
             <td><Button kind="bare" onClick={() => onChoose(change)}>{action}</Button></td>
           </tr>
         ))}

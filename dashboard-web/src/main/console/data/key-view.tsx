@@ -1,21 +1,28 @@
 /** One key: its facts, its value, and what can be done with it. */
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { ApiError } from '../api/request';
 import { useAsked } from '../live/asked';
-import { Confirm } from '../ui/dialog';
+import { Copyable } from '../ui/copyable';
+import { Confirm, Dialog } from '../ui/dialog';
 import { FormDialog } from '../ui/form-dialog';
 import { note, useOrder } from '../ui/orders';
-import { Answer, Button, Card, Quiet, Text, Trouble } from '../ui/parts';
+import { Answer, Button, Card, Quiet, Switch, Text, Trouble } from '../ui/parts';
 import { say, t } from '../words/words';
-import { escape, preview, unescape, type Bytes } from './bytes';
+import { escape, preview, trimmedUtf8, unescape, type Bytes } from './bytes';
 import { write, type Source } from './client';
 import { deleteKey, saveText, setTtl } from './edits';
 import { Elements } from './elements';
 import { checkedTtl, draftOf, TtlField, ValueField, valueOf } from './fields';
 import { KeyHistory } from './history';
-import { isKnownType, isTextType, MAX_STRING_BYTES, readFacts, readText, type KeyFacts, type TextType } from './keys';
+import { JsonDocument } from './json-document';
+import { JsonTree } from './json-tree';
+import { isKnownType, isTextType, JSON_TYPE, readFacts, readText, typeName, type KeyFacts, type TextType } from './keys';
+import { formatPosition } from './link';
 import { useSave, type Save } from './overwrite';
+import { StreamGroups } from './stream-groups';
+import { DownloadButton, FormSwitch, isJsonContainer, type ValueForm } from './value-view';
+import { keyClip, MAX_EDIT_BYTES } from './values';
 
 interface Props {
   table: Source;
@@ -26,37 +33,102 @@ interface Props {
   onTime?: (at: string) => void;
 }
 
-export function KeyView(props: Props): JSX.Element {
+interface ValueProps {
+  table: Source;
+  name: Bytes;
+  version: number;
+  save: Save;
+  onChanged: () => void;
+}
+
+/** On a narrow screen it takes the place of the key list, to which `onBack` returns. */
+export function KeyView({ onBack, ...props }: Props & { onBack: () => void }): JSX.Element {
   const { table, name } = props;
   const [version, setVersion] = useState(0);
   const asked = useAsked(() => readFacts(table, name), [table, name]);
   const [save, prompt] = useSave(table);
+  const pane = useRef<HTMLDivElement>(null);
+  useEffect(() => pane.current?.firstElementChild?.scrollIntoView({ block: 'nearest' }), []);
   const refresh = (): void => {
     asked.again();
     setVersion((before) => before + 1);
   };
   const content = (facts: KeyFacts): JSX.Element => {
-    if (facts.type === 'none') return <Quiet>{t('data.gone')}</Quiet>;
+    const { type, length, ttlMs } = facts;
+    if (type === 'none') return <Quiet>{t('data.gone')}</Quiet>;
     return (
       <>
-        <dl class="facts plain">
-          <div><dt>{t('type')}</dt><dd>{facts.type}</dd></div>
-          <div><dt>{isTextType(facts.type) ? t('size') : t('elements')}</dt><dd>{isTextType(facts.type) ? say.bytes(facts.length) : say.whole(facts.length)}</dd></div>
-          <div><dt>{t('data.expires')}</dt><dd>{facts.ttlMs < 0 ? t('never') : say.duration(facts.ttlMs / 1000)}</dd></div>
+        <dl class="facts">
+          <div><dt>{t('type')}</dt><dd>{typeName(type)}</dd></div>
+          <div><dt>{isTextType(type) ? t('size') : t('elements')}</dt><dd>{isTextType(type) ? say.bytes(length) : say.whole(length)}</dd></div>
+          <div><dt>{t('data.expires')}</dt><dd>{ttlMs < 0 ? t('never') : say.duration(ttlMs / 1000)}</dd></div>
         </dl>
-        {!table.asOf && <Actions {...props} facts={facts} save={save} onChanged={refresh} />}
-        {isTextType(facts.type) && <StringValue key={`${version} ${facts.type}`} table={table} name={name} type={facts.type} save={save} onChanged={refresh} />}
-        {isKnownType(facts.type) && !isTextType(facts.type) && <Elements key={facts.type} table={table} name={name} type={facts.type} version={version} save={save} onChanged={refresh} />}
+        <div class="controls wrap">
+          {isTextType(type) && (
+            <DownloadButton table={table} name={name} clip={keyClip(name, [type === 'string' ? 'GET' : 'JSON.GET', name], length)} extension={type === JSON_TYPE ? 'json' : undefined} />
+          )}
+          <LinkButton table={table} name={name} />
+          {!table.asOf && <Actions {...props} facts={facts} save={save} onChanged={refresh} />}
+        </div>
+        <Value key={type} table={table} name={name} facts={facts} version={version} save={save} onChanged={refresh} />
       </>
     );
   };
   return (
-    <Card title={<code>{preview(name)}</code>} aside={<Button onClick={refresh}>{t('data.refresh')}</Button>} class="stack key-view">
-      {asked.value && <Trouble error={asked.error} />}
-      <Answer asked={asked}>{content}</Answer>
-      {props.onTime && <KeyHistory table={table.name} name={name} version={version} onChoose={props.onTime} />}
-      {prompt}
-    </Card>
+    <div class="key-pane" ref={pane}>
+      <div class="back"><Button kind="bare" icon="left" onClick={onBack}>{t('data.back')}</Button></div>
+      <Card title={<code>{preview(name)}</code>} aside={<Button onClick={refresh}>{t('data.refresh')}</Button>} class="stack key-view">
+        {asked.value && <Trouble error={asked.error} />}
+        <Answer asked={asked}>{content}</Answer>
+        {props.onTime && <KeyHistory table={table.name} name={name} version={version} onChoose={props.onTime} />}
+        {prompt}
+      </Card>
+    </div>
+  );
+}
+
+function LinkButton({ table, name }: { table: Source; name: Bytes }): JSX.Element {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <Button icon="link" onClick={() => setOpen(true)}>{t('data.link')}</Button>
+      {isOpen && (
+        <Dialog title={t('data.link')} onClose={() => setOpen(false)}>
+          <Copyable text={`${location.origin}${location.pathname}#${formatPosition({ key: name, asOf: table.asOf })}`} />
+          <p class="hint">{t('data.linkHint')}</p>
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+function Value({ facts: { type, length }, ...props }: ValueProps & { facts: KeyFacts }): JSX.Element | null {
+  if (!isKnownType(type)) return null;
+  if (type === 'string') return <TextValue key={props.version} {...props} type={type} />;
+  if (type === JSON_TYPE) return <JsonValue {...props} size={length} />;
+  return type === 'stream' ? <StreamValue {...props} /> : <Elements {...props} type={type} />;
+}
+
+function JsonValue(props: ValueProps & { size: number }): JSX.Element {
+  const [form, setForm] = useState<ValueForm>('tree');
+  const hasText = props.size <= MAX_EDIT_BYTES;
+  return (
+    <>
+      {hasText && <FormSwitch value={form} onChange={setForm} />}
+      {hasText && form === 'raw' ? <TextValue key={props.version} {...props} type={JSON_TYPE} /> : <JsonDocument {...props} />}
+    </>
+  );
+}
+
+function StreamValue(props: ValueProps): JSX.Element {
+  const [{ part, entry }, show] = useState<{ part: 'entries' | 'groups'; entry?: string }>({ part: 'entries' });
+  return (
+    <>
+      <span>
+        <Switch label={t('view')} value={part} onChange={(chosen) => show({ part: chosen })} choices={[{ value: 'entries', text: t('group.entries') }, { value: 'groups', text: t('group.all') }]} />
+      </span>
+      {part === 'entries' ? <Elements {...props} type="stream" initialSearch={entry} /> : <StreamGroups {...props} onShowEntry={(id) => show({ part: 'entries', entry: id })} />}
+    </>
   );
 }
 
@@ -75,7 +147,7 @@ function Actions({ table, name, facts, save, onChanged, onGone }: Props & { fact
     onGone(unescape(typed));
   };
   return (
-    <span class="controls wrap">
+    <>
       <Button onClick={() => { setTyped(ttlMs < 0 ? '' : String(Math.ceil(ttlMs / 1000))); setOpen('ttl'); }}>{t('data.setTtl')}</Button>
       <Button onClick={() => { setTyped(escape(name)); setOpen('rename'); }}>{t('data.rename')}</Button>
       <Button kind="danger" onClick={() => setOpen('delete')}>{t('data.deleteKey')}</Button>
@@ -88,34 +160,30 @@ function Actions({ table, name, facts, save, onChanged, onGone }: Props & { fact
       {open === 'delete' && (
         <Confirm title={t('data.deleteKey')} text={<code>{preview(name)}</code>} action={t('delete')} order={() => save(deleteKey(name, facts)).then(() => onGone())} onClose={close} />
       )}
-    </span>
+    </>
   );
 }
 
-interface StringProps {
-  table: Source;
-  name: Bytes;
-  type: TextType;
-  save: Save;
-  onChanged: () => void;
-}
-
-function StringValue(props: StringProps): JSX.Element {
+function TextValue(props: ValueProps & { type: TextType }): JSX.Element {
   const asked = useAsked(() => readText(props.table, props.name, props.type), []);
-  return <Answer asked={asked}>{(value) => <StringForm {...props} value={value} />}</Answer>;
+  return <Answer asked={asked}>{(value) => <TextForm {...props} value={value} />}</Answer>;
 }
 
-function StringForm({ table, name, type, value, save, onChanged }: StringProps & { value: Bytes }): JSX.Element {
-  const isPartial = value.length > MAX_STRING_BYTES;
-  // The part may end inside a UTF-8 sequence.
-  const [draft, setDraft] = useState(() => draftOf(isPartial ? value.replace(/[\u00c0-\u00ff][\u0080-\u00bf]{0,3}$/, '') : value));
+function TextForm({ table, name, type, value, save, onChanged }: ValueProps & { type: TextType; value: Bytes }): JSX.Element {
+  const isPartial = value.length > MAX_EDIT_BYTES;
+  const hasTree = useMemo(() => type === 'string' && !isPartial && isJsonContainer(value), [type, isPartial, value]);
+  const [form, setForm] = useState<ValueForm>('raw');
+  const [draft, setDraft] = useState(() => draftOf(isPartial ? trimmedUtf8(value) : value));
   const [submit, order] = useOrder(async () => save(saveText(name, type, value, valueOf(draft))), () => {
     note(t('data.saved'));
     onChanged();
   });
+  const formSwitch = hasTree && <FormSwitch value={form} onChange={setForm} />;
+  if (form === 'tree') return <>{formSwitch}<JsonTree text={value} /></>;
   return (
     <form onSubmit={(event) => { event.preventDefault(); void submit(); }}>
-      {isPartial && <p class="notice">{t('data.partial', { size: say.bytes(MAX_STRING_BYTES) })}</p>}
+      {formSwitch}
+      {isPartial && <p class="notice">{t('data.partial', { size: say.bytes(MAX_EDIT_BYTES) })}</p>}
       <ValueField draft={draft} onChange={setDraft} readOnly={isPartial || table.asOf !== undefined} />
       <Trouble error={order.error} />
       {!isPartial && !table.asOf && <footer><Button kind="main" type="submit" busy={order.busy}>{t('save')}</Button></footer>}

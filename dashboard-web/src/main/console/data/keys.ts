@@ -1,8 +1,9 @@
 /** Finds, reads and creates keys of each type, a page at a time. */
 import type { Value } from '../api/data';
 import { ApiError } from '../api/request';
-import { escape, fromText, type Bytes } from './bytes';
+import type { Bytes } from './bytes';
 import { bytes, list, pairs, read, type Command, type Source } from './client';
+import { MAX_EDIT_BYTES } from './values';
 
 export const JSON_TYPE = 'ReJSON-RL';
 export const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream', JSON_TYPE] as const;
@@ -17,6 +18,12 @@ export interface Page<T> {
   next?: string;
 }
 
+/** An empty pattern or type matches every key. */
+export interface Filter {
+  pattern: Bytes;
+  type: string;
+}
+
 export interface Key {
   name: Bytes;
   type: string;
@@ -29,22 +36,30 @@ export interface Element {
 }
 
 export const FIRST_PAGE = '0';
-/** A longer string is shown in part, and cannot be edited. */
-export const MAX_STRING_BYTES = 256 * 1024;
 const PAGE_SIZE = 100;
 /** A rare pattern gets this many calls for one page, each looking at more keys. */
 const SCAN_COUNTS = [100, 400, 1600, 6400, 6400, 6400];
+
+const NATURAL = new Intl.Collator('en', { numeric: true });
+
+/** Puts user:2 before user:10. */
+export const byName = (a: { name: Bytes }, b: { name: Bytes }): number => NATURAL.compare(a.name, b.name);
 
 export const isKnownType = (type: string): type is KeyType => TYPES.some((known) => known === type);
 
 export const isTextType = (type: string): type is TextType => type === 'string' || type === JSON_TYPE;
 
-/** Asks for less until the reply fits. */
-async function fitting<T>(count: number, ask: (count: number) => Promise<T>): Promise<T> {
+const MODULE_TYPES = new Map([[JSON_TYPE, 'JSON'], ['MBbloom--', 'Bloom filter']]);
+
+export const typeName = (type: string): string => MODULE_TYPES.get(type) ?? type;
+
+/** Asks for less until the reply fits into the response, and into the memory of a script. */
+export async function fitting<T>(count: number, ask: (count: number) => Promise<T>): Promise<T> {
   try {
     return await ask(count);
   } catch (error) {
-    if (count > 1 && error instanceof ApiError && error.code === 'reply_too_large') return fitting(Math.ceil(count / 10), ask);
+    const isTooLarge = error instanceof ApiError && (error.code === 'reply_too_large' || /not enough memory|reply would be longer/.test(error.message));
+    if (count > 1 && isTooLarge) return fitting(Math.ceil(count / 10), ask);
     throw error;
   }
 }
@@ -54,13 +69,13 @@ function scanned(reply: Value | undefined): { found: Value | undefined; next?: s
   return { found, next: cursor === FIRST_PAGE ? undefined : bytes(cursor) };
 }
 
-export async function findKeys(table: Source, filter: { pattern: string; type: string }, cursor: string, round = 0): Promise<Page<Key>> {
-  const options = ['MATCH', fromText(filter.pattern || '*'), ...(filter.type ? ['TYPE', filter.type] : []), 'WITHTYPE'];
-  const [reply] = await fitting(SCAN_COUNTS[round] ?? PAGE_SIZE, (count) => read(table, ['SCAN', cursor, 'COUNT', String(count), ...options]));
+export async function findKeys(table: Source, filter: Filter, cursor: string, wanted = PAGE_SIZE, round = 0): Promise<Page<Key>> {
+  const options = ['MATCH', filter.pattern || '*', ...(filter.type ? ['TYPE', filter.type] : []), 'WITHTYPE'];
+  const [reply] = await fitting(Math.max(wanted, SCAN_COUNTS[round] ?? 0), (count) => read(table, ['SCAN', cursor, 'COUNT', String(count), ...options]));
   const { found, next } = scanned(reply);
   const items = pairs(found).map(([name, type]) => ({ name, type }));
-  if (next === undefined || items.length >= PAGE_SIZE / 2 || round + 1 === SCAN_COUNTS.length) return { items, next };
-  const rest = await findKeys(table, filter, next, round + 1);
+  if (next === undefined || items.length >= wanted / 2 || round + 1 === SCAN_COUNTS.length) return { items, next };
+  const rest = await findKeys(table, filter, next, wanted, round + 1);
   return { items: [...new Map([...items, ...rest.items].map((key) => [key.name, key])).values()], next: rest.next };
 }
 
@@ -92,32 +107,12 @@ export async function readFacts(table: Source, key: Bytes): Promise<KeyFacts> {
 }
 
 export function textCommand(key: Bytes, type: TextType): Command {
-  return type === 'string' ? ['GETRANGE', key, '0', String(MAX_STRING_BYTES)] : ['JSON.GET', key, 'INDENT', '  ', 'NEWLINE', '\n', 'SPACE', ' '];
+  return type === 'string' ? ['GETRANGE', key, '0', String(MAX_EDIT_BYTES)] : ['JSON.GET', key, 'INDENT', '  ', 'NEWLINE', '\n', 'SPACE', ' '];
 }
 
 export async function readText(table: Source, key: Bytes, type: TextType): Promise<Bytes> {
   const [text] = await read(table, textCommand(key, type));
-  return bytes(text).slice(0, MAX_STRING_BYTES + 1);
-}
-
-async function readElementsAtMost(table: Source, key: Bytes, type: CollectionType, cursor: string, count: number): Promise<Page<Element>> {
-  const ask = async (...command: Command): Promise<Value | undefined> => (await read(table, command))[0];
-  const start = Number(cursor);
-  // One more than a page shows whether there is another.
-  const byIndex = (all: Element[]): Page<Element> => ({ items: all.slice(0, count), next: all.length > count ? String(start + count) : undefined });
-  if (type === 'list') return byIndex(list(await ask('LRANGE', key, cursor, String(start + count))).map((value, index) => ({ id: String(start + index), value: bytes(value) })));
-  if (type === 'zset') return byIndex(pairs(await ask('ZRANGE', key, cursor, String(start + count), 'WITHSCORES')).map(([value, id]) => ({ id, value })));
-  if (type === 'stream') {
-    const entries = list(await ask('XRANGE', key, cursor, '+', 'COUNT', String(count + 1))).map(list)
-      .map(([id, fields]) => ({ id: bytes(id), value: fromText(pairs(fields).map(([field, value]) => `${escape(field)}: ${escape(value)}`).join('\n')) }));
-    return { items: entries.slice(0, count), next: entries[count]?.id };
-  }
-  const { found, next } = scanned(await ask(type === 'hash' ? 'HSCAN' : 'SSCAN', key, cursor, 'COUNT', String(count)));
-  return { items: type === 'hash' ? pairs(found).map(([id, value]) => ({ id, value })) : list(found).map((value) => ({ id: '', value: bytes(value) })), next };
-}
-
-export function readElements(table: Source, key: Bytes, type: CollectionType, cursor: string): Promise<Page<Element>> {
-  return fitting(PAGE_SIZE, (count) => readElementsAtMost(table, key, type, cursor, count));
+  return bytes(text).slice(0, MAX_EDIT_BYTES + 1);
 }
 
 export function addCommand(key: Bytes, type: KeyType, { id, value }: Element): Command {

@@ -7,6 +7,7 @@ import { t } from '../words/words';
 import { preview } from './bytes';
 import type { Source } from './client';
 import { ABSENT, apply, type Conflict, type Edit } from './edits';
+import { typeName } from './keys';
 
 /** Throws for a form to show if the user declines, so the form keeps what was typed. */
 export type Save = (edit: Edit) => Promise<void>;
@@ -19,7 +20,7 @@ interface Question {
 function describe({ about, found }: Conflict): string {
   if (found === ABSENT || about === 'member' || (about === 'type' && found === 'none')) return t('data.conflictGone');
   if (about === 'value') return t('data.conflictValue', { found: preview(found) });
-  return about === 'expiry' ? t('data.conflictExpiry') : t(about === 'type' ? 'data.conflictType' : 'data.conflictSize', { found });
+  return about === 'expiry' ? t('data.conflictExpiry') : t(about === 'type' ? 'data.conflictType' : 'data.conflictSize', { found: typeName(found) });
 }
 
 /** Returns what saves, and the prompt, which must be rendered outside any form. */

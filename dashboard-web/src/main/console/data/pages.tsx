@@ -19,3 +19,16 @@ export function usePages<T>(load: (cursor: string) => Promise<Page<T>>, version:
     </span>
   )];
 }
+
+const STEP_ITEMS = 100;
+
+/** The items of a `ul`, of which a click shows more. */
+export function Stepwise<T>({ items, children }: { items: T[]; children: (item: T) => JSX.Element }): JSX.Element {
+  const [count, setCount] = useState(STEP_ITEMS);
+  return (
+    <>
+      {items.slice(0, count).map((item) => children(item))}
+      {items.length > count && <li><button type="button" class="more" onClick={() => setCount(2 * count)}>{t('tree.showMore', { count: items.length - count })}</button></li>}
+    </>
+  );
+}

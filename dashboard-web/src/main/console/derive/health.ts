@@ -20,10 +20,11 @@ export function verdictOf({ cluster, nodes, tables, alerts = [] }: Picture): Ver
   const slow = permanent.filter((node) => node.state === 'suspect').length;
   const errors = alerts.filter((alert) => alert.severity === 'error').length;
   const warnings = alerts.filter((alert) => alert.severity === 'warning').length;
+  if (cluster.standalone && (nodes.length === 0 || dead > 0)) return { tone: 'error', words: 'standalone.down', values: {} };
   if (nodes.length === 0) return { tone: 'warning', words: 'health.noNodes', values: {} };
   if (dead > 0) return { tone: 'error', words: 'health.dead', values: { dead, nodes: nodes.length } };
   if (errors > 0) return { tone: 'error', words: 'health.errors', values: { count: errors } };
   if (warnings > 0) return { tone: 'warning', words: 'health.warnings', values: { count: warnings } };
-  if (slow > 0) return { tone: 'warning', words: 'health.slow', values: { slow } };
-  return { tone: 'good', words: 'health.good', values: { nodes: nodes.length, tables: Math.max(cluster.tables, tables.length) } };
+  if (slow > 0) return { tone: 'warning', words: cluster.standalone ? 'standalone.slow' : 'health.slow', values: { slow } };
+  return { tone: 'good', words: cluster.standalone ? 'standalone.good' : 'health.good', values: { nodes: nodes.length, tables: Math.max(cluster.tables, tables.length) } };
 }

@@ -32,8 +32,9 @@ let clusterWide = true;
 export function start(tenant?: string): void {
   stop();
   clusterWide = tenant === undefined;
-  const line = new Follower();
-  stop = () => line.end();
+  // First, because the follower's first answers are dropped unless `stop` is still the one that it started under.
+  stop = () => follower.end();
+  const follower = new Follower();
 }
 
 export function end(): void {

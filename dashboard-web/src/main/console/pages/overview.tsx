@@ -14,6 +14,7 @@ import { isUnderWay, JobLine } from '../ui/job-line';
 import { Bar, Button, Card, Dot, For, Page, Quiet } from '../ui/parts';
 import { RemedyButton } from '../ui/remedy';
 import { go, Link, to } from '../ui/route';
+import { InCluster } from '../ui/scope';
 import { alertText } from '../words/jobs';
 import { say, t } from '../words/words';
 
@@ -28,7 +29,7 @@ export function OverviewPage() {
       <Numbers now={now} />
       <Histories />
       <div class="columns">
-        <BusyNodes now={now} />
+        <InCluster><BusyNodes now={now} /></InCluster>
         <BusyTables now={now} />
       </div>
       {running.length > 0 && <Card title={t('jobs.running')}>{running.map((job) => <JobLine key={job.id} job={job} />)}</Card>}
@@ -55,7 +56,7 @@ function AlertLine({ alert }: { alert: Alert }) {
       <div title={alert.text}><b>{text}</b>{hint && <p>{hint}</p>}</div>
       <RemedyButton alert={alert} />
       <small>{say.ago(alert.since)}</small>
-      {alert.node !== undefined && <Link to={to.node(alert.node)}>{t('node.name', { id: alert.node })}</Link>}
+      {alert.node !== undefined && <InCluster><Link to={to.node(alert.node)}>{t('node.name', { id: alert.node })}</Link></InCluster>}
       {alert.node === undefined && alert.table && <Link to={to.table(alert.table)}>{alert.table}</Link>}
     </li>
   );
@@ -63,7 +64,7 @@ function AlertLine({ alert }: { alert: Alert }) {
 
 function Numbers({ now }: { now: Picture }) {
   const last = now.samples.at(-1);
-  const free = now.nodes.reduce((all, node) => all + (node.diskFreeBytes ?? 0), 0);
+  const free = now.cluster?.diskFreeBytes ?? 0;
   const { asked, own, sinceMs } = useHistory({}, '15m');
   const line = (name: SeriesName) => seriesOf(asked.value, own, [name], sinceMs).values[0]!;
   return (
@@ -71,8 +72,10 @@ function Numbers({ now }: { now: Picture }) {
       <Figure title={t('operations')} value={say.short(last?.operations)} values={line('operations')} />
       <Figure title={t('latency.p50')} value={say.micros(last?.p50)} values={line('p50')} />
       <Figure title={t('latency.p99')} value={say.micros(last?.p99)} values={line('p99')} />
-      <Figure title={t('memory')} value={say.bytes(last?.memory)} values={line('memory')} />
-      <Figure title={t('disk')} value={say.bytes(last?.disk)} values={line('disk')} beside={free > 0 && t('disk.free', { bytes: say.bytes(free) })} />
+      <Figure title={t('memory')} value={say.bytes(now.cluster?.memoryUsedBytes ?? last?.memory)} values={line('memory')} />
+      {now.cluster?.standalone
+        ? <Figure title={t('standalone.free')} value={say.bytes(free)} values={[]} />
+        : <Figure title={t('disk')} value={say.bytes(last?.disk)} values={line('disk')} beside={free > 0 && t('disk.free', { bytes: say.bytes(free) })} />}
       <Figure title={t('connections')} value={say.short(last?.connections)} values={line('connections')} />
     </dl>
   );

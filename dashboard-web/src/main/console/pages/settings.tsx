@@ -6,6 +6,7 @@ import { useStore } from '../live/store';
 import { EncryptionCard } from '../ui/encryption';
 import { note, useOrder } from '../ui/orders';
 import { Button, Card, Page, Switch, Text, Trouble } from '../ui/parts';
+import { Link } from '../ui/route';
 import { ClusterWide } from '../ui/scope';
 import { paint, theme } from '../ui/theme';
 import { UpgradeCard } from '../ui/upgrade';
@@ -76,6 +77,7 @@ function About() {
         <div><dt>{t('about.line')}</dt><dd>{t(`line.${state === 'polling' ? 'polling' : 'live'}`)}</dd></div>
       </dl>
       <p class="prose"><a href="/api/docs" target="_blank" rel="noreferrer">{t('about.api')}</a></p>
+      {cluster?.standalone && <p class="prose"><Link to="/regions">{t('standalone.regions')}</Link></p>}
       <p class="hint">{t('about.cli')}</p>
     </Card>
   );

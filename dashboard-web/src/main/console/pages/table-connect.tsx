@@ -1,22 +1,32 @@
 /** How to connect an application: tokens, and code to copy. */
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { AccessToken, Endpoint } from '../api/data';
 import { data, tables } from '../api/manager';
+import type { Table } from '../api/types';
 import { snippets } from '../data/snippets';
+import { localName, tenantOf } from '../derive/tenants';
 import { useAsked } from '../live/asked';
 import { Copyable } from '../ui/copyable';
 import { Confirm } from '../ui/dialog';
 import { useOrder } from '../ui/orders';
 import { Answer, Button, Card, For, Select, Switch, Text, Trouble } from '../ui/parts';
 import { t } from '../words/words';
+import { Connection } from './table-serverless';
 
-export function TableConnect({ table }: { table: string }): JSX.Element {
-  const asked = useAsked(() => data.connection(table), [table]);
+export function TableConnect({ table }: { table: Table }): JSX.Element {
+  const asked = useAsked(() => data.connection(table.name), [table.name]);
+  const tenant = tenantOf(table);
   const [made, setMade] = useState<AccessToken>();
   return (
     <>
-      <For role="operator"><Tokens table={table} made={made} onMade={setMade} /></For>
+      {asked.value && <Connection url={asked.value.url} hint={table.password ? t('connection.hint') : tenant ? t('tenant.tableConnectionHint') : t('table.openHint')} />}
+      <For role="operator">
+        <Tokens table={table.name} made={made} onMade={setMade}>
+          {asked.value?.tokenScope === 'databases' && <p class="notice warning">{t('connect.reachesDatabases', { tenant: tenant ?? '', table: localName(table.name) })}</p>}
+          {asked.value?.tokenScope === 'table' && <p class="notice">{t('connect.reachesTable', { table: table.name })}</p>}
+        </Tokens>
+      </For>
       <Card title={t('connect.code')} class="stack">
         <Answer asked={asked}>{(endpoint) => <Snippets endpoint={made ?? endpoint} token={made?.token} />}</Answer>
       </Card>
@@ -37,7 +47,7 @@ function Snippets({ endpoint, token }: { endpoint: Endpoint; token?: string }): 
   );
 }
 
-function Tokens({ table, made, onMade }: { table: string; made?: AccessToken; onMade: (token?: AccessToken) => void }): JSX.Element {
+function Tokens({ table, made, onMade, children }: { table: string; made?: AccessToken; onMade: (token?: AccessToken) => void; children: ComponentChildren }): JSX.Element {
   const users = useAsked(() => tables.users(table), [table]);
   const [name, setName] = useState('');
   const [access, setAccess] = useState<'write' | 'read'>('write');
@@ -55,6 +65,7 @@ function Tokens({ table, made, onMade }: { table: string; made?: AccessToken; on
   return (
     <Card title={t('connect.tokens')} class="stack">
       <p class="prose">{t('connect.about')}</p>
+      {children}
       <form class="key-search" onSubmit={(event) => { event.preventDefault(); void create(); }}>
         <Text label={t('name')} value={name} onInput={setName} placeholder="web" required maxLength={63} />
         <Select label={t('connect.access')} value={access} onChange={setAccess} choices={[{ value: 'write', text: t('connect.readWrite') }, { value: 'read', text: t('connect.readOnly') }]} />

@@ -13,7 +13,7 @@ import { PlacementPreview } from '../ui/placement';
 import { RaftReplicas } from '../ui/raft';
 import { RetentionField } from '../ui/restore';
 import { go, to } from '../ui/route';
-import { useOwnTenant } from '../ui/scope';
+import { useDataFirst, useOwnTenant } from '../ui/scope';
 import { SuspendAfterField } from '../ui/serverless';
 import { say, t } from '../words/words';
 
@@ -25,12 +25,13 @@ type Kind = keyof typeof DEFAULT_SLOTS;
 
 export function NewTablePage({ initialKind = 'classic', tenant }: { initialKind?: Kind; tenant?: string }) {
   const own = useOwnTenant();
+  const dataFirst = useDataFirst();
   const now = useStore(picture);
   const nodes = now.nodes.filter((node) => hasRole(node, 'data') && node.state === 'alive' && !node.draining && !node.leaving);
   const prefix = tenant && !own ? `${tenant}/` : '';
   const [name, setName] = useState(prefix);
   const [password, setPassword] = useState('');
-  const [kind, setKind] = useState<Kind>(own ? 'serverless' : initialKind);
+  const [kind, setKind] = useState<Kind>(dataFirst ? 'serverless' : initialKind);
   const [suspendAfter, setSuspendAfter] = useState(DEFAULT_SUSPEND_AFTER);
   const [retention, setRetention] = useState(DEFAULT_RETENTION);
   const [slots, setSlots] = useState(DEFAULT_SLOTS[kind]);
@@ -45,14 +46,18 @@ export function NewTablePage({ initialKind = 'classic', tenant }: { initialKind?
   const replication = log === 'raft' ? { log, replicas: Number(voters) } : { replicas: Number(replicas), acks };
   const ofKind = serverless ? { serverless, suspendAfter, retention } : replication;
   const table: NewTable = { name, slots: Number(slots), ...ofKind, ...(crossSlot ? { crossSlot } : {}), ...(password ? { password } : {}) };
-  const [create, state] = useOrder(() => api.create(table), (job) => go(to.table(job.table ?? name)));
+  const [create, state] = useOrder(() => api.create(table), (job) => go(to.table(job.table ?? name, dataFirst ? 'connect' : 'home')));
   const wrong = name !== '' && name !== prefix && !NAME.test(name);
+  const slotsField = (
+    <Select label={t('slots')} value={slots} onChange={setSlots} hint={serverless ? t('serverless.slotsHint') : t('table.slotsHint')}
+      choices={SLOTS.filter((count) => !serverless || count <= MAX_SERVERLESS_SLOTS).map((count) => ({ value: String(count), text: say.whole(count) }))} />
+  );
   return (
     <Page title={t('table.new')}>
       <div class="with-side">
         <Card>
           <form class="form" onSubmit={(event) => { event.preventDefault(); void create(); }}>
-            {!own && <div class="field">
+            {!dataFirst && <div class="field">
               <span class="label">{t('type')}</span>
               <Switch label={t('type')} value={kind} onChange={(chosen) => { setKind(chosen); setSlots(DEFAULT_SLOTS[chosen]); }}
                 choices={[{ value: 'classic', text: t('table.classic') }, { value: 'serverless', text: t('serverless') }]} />
@@ -60,21 +65,21 @@ export function NewTablePage({ initialKind = 'classic', tenant }: { initialKind?
             <Text label={t('name')} value={name} onInput={setName} required autofocus maxLength={127} error={wrong ? t('table.nameRule') : undefined} hint={t('table.nameHint')} />
             <Text label={t('password')} value={password} onInput={setPassword} type="password" autocomplete="new-password" maxLength={512}
               hint={password ? t('table.passwordHint') : own || name.includes('/') ? t('tenant.tablePasswordHint') : t('table.openHint')} />
-            <Select label={t('slots')} value={slots} onChange={setSlots} hint={serverless ? t('serverless.slotsHint') : t('table.slotsHint')}
-              choices={SLOTS.filter((count) => !serverless || count <= MAX_SERVERLESS_SLOTS).map((count) => ({ value: String(count), text: say.whole(count) }))} />
+            {!dataFirst && slotsField}
             {!serverless && <Select label={t('log')} value={log} onChange={setLog} hint={t(`log.${log}`)}
               choices={[{ value: 'binlog', text: 'binlog' }, { value: 'raft', text: 'raft' }]} />}
             {serverless
               ? <><SuspendAfterField value={suspendAfter} onInput={setSuspendAfter} /><RetentionField value={retention} onInput={setRetention} /></>
               : log === 'raft' ? <RaftReplicas value={voters} onChange={setVoters} />
               : <ReplicationFields replicas={replicas} acks={acks} most={nodes.length} onReplicas={setReplicas} onAcks={setAcks} />}
+            {dataFirst && <details class="advanced"><summary>{t('tableTab.advanced')}</summary>{slotsField}</details>}
             {!(serverless && slots === '1') && <CrossSlot value={crossSlot ?? defaultCrossSlot} onChange={setCrossSlot} />}
             <Trouble error={state.error} />
             <footer><Button kind="main" type="submit" busy={state.busy} disabled={!NAME.test(name) || (serverless && !isSuspendAfter(suspendAfter))}>{t('table.create')}</Button></footer>
           </form>
         </Card>
         {serverless
-          ? <Card title={t('serverless')} class="side"><p class="prose">{t('serverless.about')}</p></Card>
+          ? <Card title={t('serverless')} class="side"><p class="prose">{dataFirst ? t('tableTab.about') : t('serverless.about')}</p></Card>
           : <Card title={t('placement')} class="side"><PlacementPreview table={table} /></Card>}
       </div>
     </Page>

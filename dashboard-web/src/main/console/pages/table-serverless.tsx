@@ -14,7 +14,7 @@ import { Copyable } from '../ui/copyable';
 import { note, useOrder } from '../ui/orders';
 import { Button, Card, For, Trouble } from '../ui/parts';
 import { Link } from '../ui/route';
-import { ClusterWide } from '../ui/scope';
+import { ClusterWide, InCluster } from '../ui/scope';
 import { ErrorNotice, lagText, NodeLink, SuspendAfterField } from '../ui/serverless';
 import { TieringCard } from '../ui/tiering';
 import { say, t } from '../words/words';
@@ -41,7 +41,7 @@ export function ServerlessOverview({ table, serverless }: Props) {
       {serverless.url && <Connection url={serverless.url} hint={table.password ? t('connection.hint') : tenantOf(table) ? t('tenant.tableConnectionHint') : t('table.openHint')} />}
       <div class="columns even">
         <Compute table={table} serverless={serverless} />
-        <Storage serverless={serverless} />
+        <InCluster><Storage serverless={serverless} /></InCluster>
         {serverless.tiering && <TieringCard tiering={serverless.tiering} />}
       </div>
     </>
@@ -77,7 +77,7 @@ export function Compute({ table, serverless }: Props) {
       <Trouble error={order.error} />
       {stillPending && <p class="notice warning" role="alert">{pending.waiting}</p>}
       <dl class="facts plain">
-        <ClusterWide><div><dt>{t('node')}</dt><dd>{computeNode === undefined ? '–' : <NodeLink id={computeNode} name={computeName} />}</dd></div></ClusterWide>
+        <ClusterWide><InCluster><div><dt>{t('node')}</dt><dd>{computeNode === undefined ? '–' : <NodeLink id={computeNode} name={computeName} />}</dd></div></InCluster></ClusterWide>
         <div><dt>{t('suspendAfter')}</dt><dd>{suspendAfter === 'never' ? t('never') : suspendAfter}</dd></div>
       </dl>
     </Card>

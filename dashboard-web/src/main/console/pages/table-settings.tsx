@@ -17,7 +17,7 @@ import { useOrder } from '../ui/orders';
 import { Button, Card, For, Quiet, Text, Trouble } from '../ui/parts';
 import { RaftReplicas } from '../ui/raft';
 import { go, to } from '../ui/route';
-import { ClusterWide } from '../ui/scope';
+import { ClusterWide, useDataFirst, useOwnTenant } from '../ui/scope';
 import { t } from '../words/words';
 import { ReplicationFields } from './table-new';
 import { SuspendAfterSetting } from './table-serverless';
@@ -99,9 +99,12 @@ function Slots({ table }: { table: Table }) {
 function Serving({ table }: { table: Table }) {
   const [crossSlot, crossing] = useOrder((value: Table['crossSlot']) => api.setCrossSlot(table.name, value, table.etag));
   const [block, blocking] = useOrder<Job, []>(() => (table.blocked ? api.unblock(table.name, table.etag) : api.block(table.name, table.etag)));
+  const own = useOwnTenant();
+  const hidesCrossSlot = useDataFirst() && table.slots === 1;
+  if (own && hidesCrossSlot) return null;
   return (
     <Card title={t('serving')}>
-      <CrossSlot value={table.crossSlot} onChange={(value) => void crossSlot(value)} />
+      {!hidesCrossSlot && <CrossSlot value={table.crossSlot} onChange={(value) => void crossSlot(value)} />}
       <ClusterWide><div class="field">
         <span class="label">{t('clients')}</span>
         <Button busy={blocking.busy} onClick={() => void block()}>{table.blocked ? t('table.unblock') : t('table.block')}</Button>

@@ -4,6 +4,7 @@ import { cluster, moves, tables as api } from '../api/manager';
 import type { Node, Table } from '../api/types';
 import { hasRole } from '../derive/serverless';
 import { leadersOf, NO_SLOTS, pictureOf, selectionOf, sizeOf, textOf, type Selection, type SlotPicture } from '../derive/slots';
+import { tabsOf, viewIn } from '../derive/table-tabs';
 import { tenantOf } from '../derive/tenants';
 import { useAsked } from '../live/asked';
 import { picture } from '../live/live';
@@ -18,11 +19,12 @@ import { Answer, Button, Card, For, may, Page, Select, Text } from '../ui/parts'
 import { Planned } from '../ui/plan';
 import { RaftGroups } from '../ui/raft';
 import { Link, to } from '../ui/route';
-import { ClusterWide, useOwnTenant } from '../ui/scope';
+import { ClusterWide, useOwnTenant, useStandalone } from '../ui/scope';
 import { SlotList, Slots } from '../ui/slots';
+import { TableTabs } from '../ui/table-tabs';
 import { UsagePanel } from '../ui/usage';
 import { who } from '../ui/who';
-import { say, t, type Key } from '../words/words';
+import { say, t } from '../words/words';
 import { TableBackups } from './table-backups';
 import { TableBranches } from './table-branches';
 import { TableCommandLine } from './table-command-line';
@@ -37,32 +39,26 @@ import { OwnTableOverview } from './table-tenant';
 import { TableUsers } from './table-users';
 import { acksText, TableBadge } from './tables';
 
-const VIEWS: { view: string; title: Key }[] = [
-  { view: 'slots', title: 'slots' }, { view: 'data', title: 'data.title' }, { view: 'cli', title: 'cli.title' }, { view: 'connect', title: 'connect.title' },
-  { view: 'load', title: 'load' }, { view: 'scaling', title: 'scaling' },
-  { view: 'restore', title: 'restore' }, { view: 'branches', title: 'branches' }, { view: 'backups', title: 'backups' },
-  { view: 'usage', title: 'usage' }, { view: 'users', title: 'users' }, { view: 'settings', title: 'settings' },
-];
-
 const LOOK_MS = 4000;
 
-export function TablePage({ name, view }: { name: string; view: string }) {
+export function TablePage({ name, view: wanted }: { name: string; view: string }) {
   const known = useStore(picture).tables.find((table) => table.name === name);
   const asked = useAsked(() => api.one(name), [name], LOOK_MS);
   // After a swap, one of the two may still describe the name's previous table. Only the lineage can be absent from the other.
   const table = asked.value && { ...asked.value, ...known, lineage: (known ?? asked.value).lineage };
+  const own = useOwnTenant();
+  const tabs = tabsOf({
+    serverless: Boolean((table ?? known)?.serverless), tenant: own !== undefined, standalone: useStandalone(), seesData: may(useStore(who)?.role ?? 'viewer', 'operator'),
+  });
+  const view = viewIn(tabs, wanted);
   // The data browser needs no details, so its first page does not wait for them.
   const shown = table ?? (view === 'data' ? known : undefined);
-  const own = useOwnTenant();
-  const seesData = may(useStore(who)?.role ?? 'viewer', 'operator');
   const tenant = table && !own && tenantOf(table);
   return (
     <Page title={name} beside={table && <TableBadge table={table} />} actions={<GrafanaLink table={name} />}>
       {tenant && <p class="hint">{t('tenant')} <Link to={to.tenant(tenant)}>{tenant}</Link> · {t('database')} {table.database}</p>}
       {table?.lineage && <LineageNote table={table} lineage={table.lineage} />}
-      <nav class="tabs" aria-label={t('table.views')}>
-        {VIEWS.filter((each) => !['restore', 'branches', 'scaling'].includes(each.view) || table?.serverless).filter((each) => seesData || !['data', 'cli'].includes(each.view)).map((each) => <Link key={each.view} to={to.table(name, each.view)} aria-current={each.view === view ? 'page' : undefined}>{t((own || table?.serverless) && each.view === 'slots' ? 'overview' : each.title)}</Link>)}
-      </nav>
+      {(table ?? known) && <TableTabs table={name} tabs={tabs} view={view} />}
       {!shown ? <Answer asked={asked}>{() => null}</Answer> : viewOf(shown, view, own)}
     </Page>
   );
@@ -75,7 +71,7 @@ function viewOf(table: Table, view: string, own?: string) {
       <For role="operator"><Card title={t('slowLog')}><SlowLogOf table={table.name} /></Card></For><Card title={t('bigKeys')}><BigKeys table={table.name} /></Card></>;
     case 'data': return <For role="operator"><TableData table={table} /></For>;
     case 'cli': return <For role="operator"><TableCommandLine table={table.name} /></For>;
-    case 'connect': return <TableConnect table={table.name} />;
+    case 'connect': return <TableConnect table={table} />;
     case 'restore': return <TableRestore table={table} />;
     case 'branches': return <TableBranches table={table} />;
     case 'backups': return <TableBackups table={table} />;

@@ -8,7 +8,8 @@ import { picture } from '../live/live';
 import { useStore } from '../live/store';
 import { Badge, Button, Dot, For, Page, Quiet } from '../ui/parts';
 import { go, Link, to } from '../ui/route';
-import { Rows } from '../ui/rows';
+import { Rows, type Column } from '../ui/rows';
+import { useDataFirst } from '../ui/scope';
 import { PhaseBadge } from '../ui/serverless';
 import { say, t } from '../words/words';
 
@@ -31,13 +32,17 @@ export function TablesPage() {
 }
 
 export function TableRows({ tables }: { tables: Table[] }) {
+  const dataFirst = useDataFirst();
+  const layout: Column<Table>[] = [
+    { title: t('type'), width: '6rem', wide: true, by: (table) => (table.serverless ? 1 : 0), cell: (table) => (table.serverless ? t('serverless') : t('table.classic')) },
+    { title: t('slots'), width: '5rem', right: true, by: (table) => table.slots, cell: (table) => say.whole(table.slots) },
+    { title: t('replicas'), width: '6rem', right: true, wide: true, by: (table) => table.replicas, cell: (table) => (table.serverless ? '–' : table.replicas) },
+    { title: t('acks'), width: '7rem', wide: true, cell: (table) => (table.serverless ? t('table.durable') : acksText(table.acks)) },
+  ];
   return (
     <Rows label={t('tables')} items={tables} keyOf={(table) => table.id} open={(table) => to.table(table.name)} columns={[
       { title: t('name'), width: 'minmax(0, 2fr)', by: (table) => table.name, cell: (table) => <><Link to={to.table(table.name)}>{table.name}</Link> <TableBadge table={table} /> {table.lineage?.replaced && <Badge>{t('inPlace.state')}</Badge>}</> },
-      { title: t('type'), width: '6rem', wide: true, by: (table) => (table.serverless ? 1 : 0), cell: (table) => (table.serverless ? t('serverless') : t('table.classic')) },
-      { title: t('slots'), width: '5rem', right: true, by: (table) => table.slots, cell: (table) => say.whole(table.slots) },
-      { title: t('replicas'), width: '6rem', right: true, wide: true, by: (table) => table.replicas, cell: (table) => (table.serverless ? '–' : table.replicas) },
-      { title: t('acks'), width: '7rem', wide: true, cell: (table) => (table.serverless ? t('table.durable') : acksText(table.acks)) },
+      ...(dataFirst ? [{ title: t('database'), width: '6rem', right: true, wide: true, by: (table: Table) => table.database ?? 0, cell: (table: Table) => table.database ?? '–' }] : layout),
       { title: t('operations'), width: '8rem', right: true, by: (table) => table.operationsPerSecond ?? 0, cell: (table) => say.short(table.operationsPerSecond) },
       { title: t('keyCount'), width: '6rem', right: true, wide: true, by: (table) => table.keys ?? 0, cell: (table) => say.short(table.keys) },
       { title: t('size'), width: '6rem', right: true, wide: true, by: (table) => table.storedBytes ?? table.bytes ?? 0, cell: (table) => say.bytes(table.storedBytes ?? table.bytes) },

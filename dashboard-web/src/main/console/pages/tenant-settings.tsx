@@ -10,7 +10,7 @@ import { LimitsCard, TABLE_LIMITS } from '../ui/limits';
 import { note, useOrder } from '../ui/orders';
 import { Button, Card, Field, For, Text, Trouble } from '../ui/parts';
 import { go } from '../ui/route';
-import { ClusterWide, useOwnTenant } from '../ui/scope';
+import { ClusterWide, InCluster, useOwnTenant } from '../ui/scope';
 import { NewSecret } from '../ui/secret';
 import { SelfServiceCard } from '../ui/self-service';
 import { money } from '../ui/usage';
@@ -31,7 +31,7 @@ export function TenantSettings({ tenant, onChanged }: Props) {
       <LimitsCard title={t('limits')} hint={t('limits.tenantHint')} names={[...TABLE_LIMITS, 'tables']} limits={tenant.limits} save={save} />
       <LimitsCard title={t('budget')} hint={`${t('budget.hint')} ${own && maxCents > 0 ? t('selfService.own', { amount: money(maxCents / 100) }) : ''}`.trim()}
         names={['monthlyRequestUnits', 'spendLimitCents']} ownNames={maxCents > 0 ? ['spendLimitCents'] : []} limits={tenant.limits} save={save} />
-      {tenant.compute && <ComputeClassCard value={tenant.compute} promotion={tenant.promotion} save={(compute) => api.change(tenant.name, { compute }).finally(onChanged)} />}
+      {tenant.compute && <InCluster><ComputeClassCard value={tenant.compute} promotion={tenant.promotion} save={(compute) => api.change(tenant.name, { compute }).finally(onChanged)} /></InCluster>}
       {tenant.databases && <DatabasesCard tenant={tenant} mode={tenant.databases} onChanged={onChanged} />}
       <For role="operator">
         <Password tenant={tenant} onChanged={onChanged} />

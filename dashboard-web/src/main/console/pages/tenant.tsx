@@ -26,9 +26,9 @@ export function TenantPage({ name, view = 'overview' }: { name: string; view?: s
     if (view === 'settings') return <TenantSettings tenant={tenant} onChanged={asked.again} />;
     return (
       <>
-        <Month tenant={tenant} />
-        {tenant.url && <Connection url={tenant.url} hint={tenant.password ? t('tenant.connectionHint') : t('tenant.noPassword')} />}
         <Tables tenant={tenant} />
+        {tenant.url && <Connection url={tenant.url} hint={tenant.password ? t('tenant.connectionHint') : t('tenant.noPassword')} />}
+        <Month tenant={tenant} />
       </>
     );
   };

@@ -10,6 +10,7 @@ import { useStore } from '../live/store';
 import { Icon } from '../ui/icons';
 import { Answer, Button, Page, Switch } from '../ui/parts';
 import { Link, to } from '../ui/route';
+import { InCluster } from '../ui/scope';
 import { occurrenceText } from '../words/jobs';
 import { t, tag } from '../words/words';
 
@@ -59,7 +60,7 @@ function Days({ occurrences }: { occurrences: Occurrence[] }) {
                 <Icon name={ICONS[one.severity]} />
                 <span title={one.text}>{occurrenceText(one)}</span>
                 <span class="about">
-                  {one.node !== undefined && <Link to={to.node(one.node)}>{t('node.name', { id: one.node })}</Link>}
+                  {one.node !== undefined && <InCluster><Link to={to.node(one.node)}>{t('node.name', { id: one.node })}</Link></InCluster>}
                   {one.table && <Link to={to.table(one.table)}>{one.table}</Link>}
                   {one.job !== undefined && <Link to={to.job(one.job)}>{t('job.number', { id: String(one.job) })}</Link>}
                 </span>

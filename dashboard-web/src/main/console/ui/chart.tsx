@@ -3,6 +3,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import type { Series } from '../derive/series';
+import { tickLabel } from '../derive/ticks';
 import { timeOfDay, zoneName } from '../derive/times';
 import { useStore } from '../live/store';
 import { say, t, tag } from '../words/words';
@@ -56,11 +57,17 @@ function dataOf(series: Series): uPlot.AlignedData {
   return [series.times, ...series.values] as uPlot.AlignedData;
 }
 
-const time = (seconds: number, spanSeconds: number) => new Intl.DateTimeFormat(tag(), spanSeconds > 2 * 86_400 ? { month: 'short', day: 'numeric' } : {
-  hour: '2-digit', minute: '2-digit', hourCycle: 'h23', ...(spanSeconds < 600 ? { second: '2-digit' } : {}),
-}).format(seconds * 1000);
+/** In pixels: the widest label, and a gap. */
+const TIME_LABEL_SPACE = 80;
+/** Without it, uPlot spreads a single point over years, and two over fractions of a second. */
+const MIN_SPAN_SECONDS = 60;
 
 const POWERS_OF_TWO = Array.from({ length: 55 }, (_, power) => 2 ** power);
+
+function timeRange(times: ArrayLike<number>, barSeconds = 0): [number, number] {
+  const last = (times[times.length - 1] ?? Date.now() / 1000) + barSeconds;
+  return [Math.min(times[0] ?? last, last - MIN_SPAN_SECONDS), last];
+}
 
 function optionsOf({ lines, format, binary, barSeconds }: Pick<Props, 'lines' | 'format' | 'binary' | 'barSeconds'>, width: number, height: number): uPlot.Options {
   const axis = { stroke: colour('ink-3'), font: '11px Inter, system-ui, sans-serif', grid: { stroke: colour('line'), width: 1 }, ticks: { show: false } };
@@ -69,9 +76,9 @@ function optionsOf({ lines, format, binary, barSeconds }: Pick<Props, 'lines' | 
     padding: [8, 26, 0, 0],
     cursor: { y: false, points: { size: 7 }, drag: { x: false, y: false } },
     legend: { live: true },
-    scales: { x: barSeconds ? { range: (_, first, last) => [first, last + barSeconds] } : {}, y: { range: (_, low, high) => [Math.min(0, low ?? 0), Math.max(1, (high ?? 1) * 1.12)] } },
+    scales: { x: { range: (plot) => timeRange(plot.data[0], barSeconds) }, y: { range: (_, low, high) => [Math.min(0, low ?? 0), Math.max(1, (high ?? 1) * 1.12)] } },
     axes: [
-      { ...axis, size: 30, ...(barSeconds ? { incrs: [1, 3, 6, 24, 48, 120, 240].map((bars) => bars * barSeconds) } : {}), grid: { show: false }, values: (_, ticks) => ticks.map((tick) => time(tick, (ticks.at(-1) ?? 0) - (ticks[0] ?? 0))) },
+      { ...axis, size: 30, space: TIME_LABEL_SPACE, ...(barSeconds ? { incrs: [1, 3, 6, 24, 48, 120, 240].map((bars) => bars * barSeconds) } : {}), grid: { show: false }, values: (_, ticks, _axis, _space, step) => ticks.map((tick) => tickLabel(tick, step, tag())) },
       { ...axis, size: 62, ...(binary ? { incrs: POWERS_OF_TWO } : {}), values: (_, ticks) => ticks.map((tick) => format(tick)) },
     ],
     series: [

@@ -22,6 +22,8 @@ const PATHS = {
   close: 'M6 6l12 12M18 6L6 18',
   plus: 'M12 5v14M5 12h14',
   more: 'M5 12h.01M12 12h.01M19 12h.01',
+  left: 'M15 6l-6 6 6 6',
+  link: 'M10 14l4-4M8 11l-3 3a3.500 3.500 0 0 0 5 5l3-3M16 13l3-3a3.500 3.500 0 0 0-5-5l-3 3',
   right: 'M9 6l6 6-6 6',
   pause: 'M9 6v12M15 6v12',
   play: 'M8 5l11 7-11 7z',

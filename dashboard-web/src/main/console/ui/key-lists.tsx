@@ -7,17 +7,19 @@ import { say, t } from '../words/words';
 import { Answer } from './parts';
 import { Link, to } from './route';
 import { Rows, type Column } from './rows';
+import { useStandalone } from './scope';
 
 const LOOK_MS = 10_000;
 
 export function SlowLog({ nodes }: { nodes: number[] }) {
+  const standalone = useStandalone();
   const asked = useAsked(async () => (await fromAll(nodes, api.slowLog)).sort((a, b) => b.micros - a.micros), [nodes.join()], LOOK_MS);
   return (
     <Answer asked={asked} empty={(entries) => entries.length === 0 && t('slowLog.none')}>
       {(entries) => (
         <Rows<OfNode<SlowCommand>> label={t('slowLog')} atOnce={10} items={entries} keyOf={(entry) => `${entry.node}/${entry.id}`} columns={slowColumns([
           { title: t('table'), wide: true, cell: (entry) => (entry.table ? <Link to={to.table(entry.table)}>{entry.table}</Link> : '–') },
-          { title: t('node'), wide: true, width: '6rem', cell: (entry) => <Link to={to.node(entry.node)}>{t('node.name', { id: entry.node })}</Link> },
+          ...(standalone ? [] : [{ title: t('node'), wide: true, width: '6rem', cell: (entry: OfNode<SlowCommand>) => <Link to={to.node(entry.node)}>{t('node.name', { id: entry.node })}</Link> }]),
         ])} />
       )}
     </Answer>

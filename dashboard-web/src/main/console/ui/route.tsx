@@ -4,7 +4,19 @@ import { Store, useStore } from '../live/store';
 
 export const place = new Store<string>(location.pathname);
 
-addEventListener('popstate', () => place.set(location.pathname));
+/** State within a page, such as the chosen key. It follows the `#`, so it reaches no server's log. */
+export const fragment = new Store<string>(location.hash.slice(1));
+
+addEventListener('popstate', () => {
+  place.set(location.pathname);
+  // The skip link stays within the page.
+  if (location.hash !== '#page') fragment.set(location.hash.slice(1));
+});
+
+export function setFragment(text: string): void {
+  if (text !== fragment.value) history.pushState(null, '', location.pathname + (text && `#${text}`));
+  fragment.set(text);
+}
 
 let moved = false;
 
@@ -15,8 +27,9 @@ export function hasMoved(): boolean {
 
 export function go(path: string): void {
   moved = true;
-  if (path !== location.pathname) history.pushState(null, '', path);
+  if (path !== location.pathname + location.hash) history.pushState(null, '', path);
   place.set(path);
+  fragment.set('');
   scrollTo(0, 0);
 }
 
@@ -34,7 +47,7 @@ export function usePlace(): string[] {
 /** Names may have dots, which in the last part of a path would mean a file: so a table's page always names a view. */
 export const to = {
   node: (id: number) => `/nodes/${id}`,
-  table: (name: string, view = 'slots') => `/tables/${encodeURIComponent(name)}/${view}`,
+  table: (name: string, view = 'home') => `/tables/${encodeURIComponent(name)}/${view}`,
   tenant: (name: string, view = 'overview') => `/tenants/${encodeURIComponent(name)}/${view}`,
   job: (id: number) => `/jobs/${id}`,
 };

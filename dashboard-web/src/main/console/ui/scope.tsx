@@ -11,3 +11,18 @@ export function useOwnTenant(): string | undefined {
 export function ClusterWide({ children }: { children: ComponentChildren }) {
   return useOwnTenant() === undefined ? <>{children}</> : null;
 }
+
+export function useStandalone(): boolean {
+  return useStore(who)?.standalone ?? false;
+}
+
+/** Tenants and the users of a standalone server come for their data, and have no nodes to look after. */
+export function useDataFirst(): boolean {
+  const session = useStore(who);
+  return session?.tenant !== undefined || Boolean(session?.standalone);
+}
+
+/** For what a standalone server lacks: nodes to manage, classic tables and dedicated compute. */
+export function InCluster({ children }: { children: ComponentChildren }) {
+  return useStandalone() ? null : <>{children}</>;
+}

@@ -8,6 +8,7 @@ import { limitText, parseLimit } from '../derive/tenants';
 import { t } from '../words/words';
 import { note, useOrder } from './orders';
 import { Button, Card, Text, Trouble } from './parts';
+import { InCluster, useStandalone } from './scope';
 
 export const mayResize = (bounds?: SelfService): boolean => bounds !== undefined && (bounds.units > 0 || bounds.readers > 0 || bounds.writers > 1);
 
@@ -19,11 +20,11 @@ export function SelfServiceCard({ tenant, bounds, onChanged }: { tenant: string;
   const [save, order] = useOrder(() => tenants.change(tenant, { selfService }).finally(onChanged), () => note(t('limits.saved')));
   return (
     <Card title={t('selfService')} class="stack">
-      <p class="hint">{t('selfService.hint')}</p>
+      <p class="hint">{useStandalone() ? t('standalone.selfService') : t('selfService.hint')}</p>
       <form onSubmit={(event) => { event.preventDefault(); void save(); }}>
         <div class="field-row compact">
           <Text label={t('selfService.spend')} value={spend} onInput={setSpend} maxLength={24} error={spendLimitCents === undefined ? t('limits.amount') : undefined} />
-          {DIMENSIONS.map((name) => <Text key={name} label={t(`dimension.${name}`)} value={size[name]} onInput={(text) => setSize({ ...size, [name]: text })} maxLength={8} />)}
+          <InCluster>{DIMENSIONS.map((name) => <Text key={name} label={t(`dimension.${name}`)} value={size[name]} onInput={(text) => setSize({ ...size, [name]: text })} maxLength={8} />)}</InCluster>
         </div>
         <Trouble error={order.error} />
         <footer>

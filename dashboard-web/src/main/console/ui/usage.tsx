@@ -6,6 +6,7 @@ import { hourlySeries, MEASURES, totalsBy } from '../derive/tenants';
 import { useAsked } from '../live/asked';
 import { say, t, tag } from '../words/words';
 import { Chart } from './chart';
+import { saveFile } from './download';
 import { useOrder } from './orders';
 import { Answer, Button, Card, Switch, Trouble } from './parts';
 import { Link, to } from './route';
@@ -34,7 +35,7 @@ export function UsagePanel({ tenant, table }: { tenant?: string; table?: string 
   const by = tenant || table ? 'table' : 'tenant';
   const query = (): UsageQuery => ({ tenant, table, by, from: new Date(Date.now() - Number(days) * DAY_SECONDS * 1000).toISOString() });
   const asked = useAsked(() => api.hourly(query()), [tenant, table, days], REFRESH_MS * Number(days));
-  const [download, order] = useOrder(() => api.csv(query()), saveCsv);
+  const [download, order] = useOrder(() => api.csv(query()), (csv) => saveFile('usage.csv', csv));
   const controls = (
     <span class="controls wrap">
       <Switch label={t('history.span')} value={days} onChange={setDays} choices={DAYS.map((value) => ({ value, text: say.duration(Number(value) * DAY_SECONDS) }))} />
@@ -79,10 +80,4 @@ function Totals({ usage, by }: { usage: Usage; by: UsageQuery['by'] }) {
       })),
     ]} />
   );
-}
-
-function saveCsv(csv: Blob): void {
-  const link = Object.assign(document.createElement('a'), { href: URL.createObjectURL(csv), download: 'usage.csv' });
-  link.click();
-  URL.revokeObjectURL(link.href);
 }

@@ -22,9 +22,9 @@ import java.util.stream.Stream;
  * The system's Chromium, driven by Playwright with the system's Node.js: nothing is downloaded. Whatever pages complain of, a
  * script that failed or something that their security policy refused, is kept and must be nothing.
  */
-final class Chromium implements AutoCloseable {
+public final class Chromium implements AutoCloseable {
   /** A busy machine starts a browser in twenty seconds. */
-  private static final int PATIENCE_MS = 60_000;
+  private static final int PATIENCE_MS = Integer.getInteger("pika.browser.timeoutMs", 60_000);
   private static final List<String> ARGUMENTS = List.of("--no-sandbox", "--disable-gpu", "--disable-quic",
       "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
       "--disable-dev-shm-usage");
@@ -39,7 +39,7 @@ final class Chromium implements AutoCloseable {
   }
 
   /** Skips the test, and says why, where there is no browser or the console was not built. */
-  static Chromium start() {
+  public static Chromium start() {
     assumeThat(Chromium.class.getResource("/console/index.html"))
         .as("the console was not built: it needs Node.js 26 and npm").isNotNull();
     Optional<Path> program = Stream.of("chromium", "chromium-browser", "google-chrome").map(Chromium::onPath)
@@ -60,7 +60,7 @@ final class Chromium implements AutoCloseable {
   }
 
   /** A page of a visitor who has been nowhere yet. */
-  Page visitor(Browser.NewContextOptions options) {
+  public Page visitor(Browser.NewContextOptions options) {
     BrowserContext context = browser.newContext(options.setLocale("en-US"));
     context.setDefaultTimeout(PATIENCE_MS);
     Page page = context.newPage();
@@ -77,7 +77,7 @@ final class Chromium implements AutoCloseable {
     return page;
   }
 
-  void assertNoComplaints() {
+  public void assertNoComplaints() {
     assertThat(complaints).isEmpty();
   }
 

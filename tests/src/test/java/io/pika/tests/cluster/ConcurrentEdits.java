@@ -37,6 +37,7 @@ record ConcurrentEdits(Page page, RespConnection client) {
     assertKeepsTtl("string");
 
     open("json");
+    button("Raw").click();
     saveText("\"old\"", "JSON.SET json $ \"theirs\"", "\"mine\"");
     overwrite("theirs");
     assertThat(page.locator(".key-view .facts")).containsText("6 B");

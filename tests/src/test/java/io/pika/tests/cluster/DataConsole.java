@@ -116,6 +116,7 @@ record DataConsole(Page page, RespConnection client) {
     page.getByLabel("Query").fill("@text:lamp");
     button("Search").click();
     page.locator(".key-list").getByText("doc").click();
+    button("Raw").click();
     assertThat(page.locator(".key-view textarea")).hasValue("{\n  \"text\": \"lamps\"\n}");
     page.locator(".key-view textarea").fill("{\"text\": \"desk\"}");
     button("Save").click();
@@ -156,6 +157,7 @@ record DataConsole(Page page, RespConnection client) {
 
   void browseThePast(String time) {
     open("Data");
+    button("Past").click();
     page.getByLabel("As of").fill(time);
     button("Show the past").click();
     assertThat(page.locator(".key-list li")).hasCount(TYPES.size() + 1);
@@ -180,7 +182,7 @@ record DataConsole(Page page, RespConnection client) {
     open("Connect");
     page.getByLabel("Name").fill("web");
     button("Create token").click();
-    assertThat(page.locator(".connection").first()).containsText("REDIS_URL=redis://acme%2Fweb%403:pika_");
+    assertThat(page.locator(".connection").nth(1)).containsText("REDIS_URL=redis://acme%2Fweb%403:pika_");
     button("Python").click();
     assertThat(page.locator(".connection").last()).containsText("from_url(\"redis://acme%2Fweb%403:pika_");
     button("Revoke").click();

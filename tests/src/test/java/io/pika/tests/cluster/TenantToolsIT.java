@@ -182,10 +182,11 @@ final class TenantToolsIT {
     assertThat(page.locator(".page-head .badge")).hasText("suspended");
     ServerlessCluster.await("all nodes know the table",
         () -> !cluster.api().get("/tables/acme%2Fshop").good().has("job"));
-    pika("shell " + page.locator(".connection code").innerText().replace("PASSWORD", PASSWORD)
+    pika("shell " + page.locator(".connection code").first().innerText().replace("PASSWORD", PASSWORD)
         + " SET greeting hello");
     ServerlessCluster.await("usage is reported", () -> pika("usage acme/shop").contains("shop"));
-    page.locator(".tabs").getByText("Usage").click();
+    page.locator(".tabs").getByText("Monitoring").click();
+    page.locator(".subtabs").getByText("Usage").click();
     assertThat(page.locator(".chart canvas")).hasCount(4);
     assertThat(Files.readString(page.waitForDownload(button(page, "Download CSV")::click).path()))
         .startsWith("hour,").contains(",acme,shop,");
@@ -194,6 +195,11 @@ final class TenantToolsIT {
   private static void visitEveryPage(Page page) {
     assertThat(page.locator(".rail li"))
         .hasText(new String[]{"Overview", "Tables", "Usage", "Backups", "Jobs", "Access", "Settings"});
+    for (String tab : List.of("Restore", "Monitoring", "Settings")) {
+      page.locator(".tabs").getByText(tab).click();
+      assertThat(page.locator(".subtabs")).hasAttribute("aria-label", tab);
+      visit(page, ".subtabs a");
+    }
     visit(page, ".tabs a");
     visit(page, ".rail li a");
     page.locator(".brand").click();

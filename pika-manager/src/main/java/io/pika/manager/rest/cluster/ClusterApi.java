@@ -54,7 +54,8 @@ public final class ClusterApi {
         heartbeats.stream().mapToLong(HeartbeatRequest::getKeys).sum(),
         heartbeats.stream().mapToLong(HeartbeatRequest::getOperations).sum(),
         heartbeats.stream().mapToLong(HeartbeatRequest::getConnections).sum(),
-        Views.traffic(term.reports().activities().cluster()), !term.serverless().sharing().hasDedicatedNodes(),
+        Views.traffic(term.reports().activities().cluster()),
+        !term.serverless().sharing().hasDedicatedNodes(),
         totals.memoryUsedBytes(), totals.diskUsedBytes(), totals.diskFreeBytes());
   }
 
