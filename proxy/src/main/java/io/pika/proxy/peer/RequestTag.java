@@ -20,10 +20,21 @@ public record RequestTag(long session, int cell, int part, long sequence, long a
   /** For a request that is safe to execute again: it changes no data, and no write is pipelined behind it. */
   public static final RequestTag REPEATABLE = new RequestTag(0, 0, 0, 0, 0, 0, false);
   static final int BYTES = 35;
+  /** A bit of the attempt. Earlier releases take it for a late attempt and run the request, which only a reshard cannot allow. */
+  private static final int LOOKUP = 1 << 30;
 
   public boolean isRepeatable() { return session == 0; }
 
   public boolean isReplay() { return attempt > 0; }
+
+  /** Whether this replay only asks for a stored reply, because another table has replaced this one. */
+  public boolean isLookup() {
+    return (attempt & LOOKUP) != 0;
+  }
+
+  public RequestTag asLookup() {
+    return new RequestTag(session, cell, part, sequence, acknowledged, attempt | LOOKUP, pipelined);
+  }
 
   /** The tag of one command of this frame. */
   public RequestTag withPart(int position) {

@@ -1,15 +1,21 @@
 package io.pika.proxy.routing;
 
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerStatus;
 import io.pika.proxy.protocol.Access;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** What a peer's outcome means for the client. */
 final class Outcomes {
+  private static final byte[] SWITCHED = ("-" + RouteErrors.SWITCHED.text() + "\r\n")
+      .getBytes(StandardCharsets.UTF_8);
+
   private Outcomes() {}
 
   static boolean reads(Request request) {
@@ -53,6 +59,11 @@ final class Outcomes {
   /** The same for a request that is replayed if it has an id. */
   static @Nullable Reply lastWord(PeerOutcome outcome, @Nullable RequestId id, boolean reads,
       RouterStats stats) {
+    if (id != null && id.tag().isLookup() && outcome instanceof PeerOutcome.Answered(var bytes)
+        && ByteBufUtil.equals(bytes, Unpooled.wrappedBuffer(SWITCHED))) {
+      bytes.release();
+      return RouteErrors.SWITCHED;
+    }
     return id != null && id.attempted(outcome) ? null : lastWord(outcome, reads, stats);
   }
 

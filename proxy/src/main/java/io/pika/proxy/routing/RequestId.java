@@ -36,6 +36,15 @@ final class RequestId {
 
   boolean isReplay() { return tag.isReplay(); }
 
+  /**
+   * Its table has been replaced. Returns whether the request may have run there. If so, its replays only look for its reply: a write that ran
+   * now would be missing from the copy of a reshard.
+   */
+  synchronized boolean staysWithReplacedTable() {
+    tag = isReplay() ? tag.asLookup() : tag;
+    return isReplay();
+  }
+
   /** The id of one command of this fast-path frame. It stays open as long as the frame's. */
   RequestId part(int position) {
     return new RequestId(session, client, tag.withPart(position), stats);
@@ -63,6 +72,7 @@ final class RequestId {
   /** Corrects a write's reply from the router: after an unknown outcome, it must not claim that nothing was executed. */
   Reply qualify(Reply reply) {
     if (!isReplay() || !(reply instanceof Reply.Err error) || error.equals(RouteErrors.DROPPED)
+        || error.equals(RouteErrors.SWITCHED)
         || error.code().equals("IOERR")) {
       return reply;
     }

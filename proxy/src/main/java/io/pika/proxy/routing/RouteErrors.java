@@ -44,7 +44,7 @@ public final class RouteErrors {
    * Like {@link #ofTable(Table)}, for a request to the table that had this number. A replay stays with its table, where it may have run.
    */
   static Reply.@Nullable Err ofTable(@Nullable Table table, int database, @Nullable RequestId id) {
-    return table != null && table.database() != database && (id == null || !id.isReplay())
+    return table != null && table.database() != database && (id == null || !id.staysWithReplacedTable())
         ? SWITCHED
         : ofTable(table);
   }

@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,11 +147,27 @@ final class Split {
     void add(int part, Reply reply) {
       long size = valueBytes(reply, parts.get(part).places().length);
       Reply opened = ReplyReader.open(reply);
-      if (keep(part, opened, size)) {
+      if (keep(part, opened, size) && !resumes()) {
         sink.reply(bytes > maxBytes
             ? RouterOptions.valuesTooLong(maxBytes)
             : merge(all()));
       }
+    }
+
+    /** Running a write again as a whole would repeat the parts that have run. */
+    private boolean resumes() {
+      if (!(sink instanceof ResumableSink resumable) || bytes > maxBytes) {
+        return false;
+      }
+      List<Reply> done = all().stream().filter(reply -> !RouteErrors.SWITCHED.equals(reply)).toList();
+      if (done.isEmpty() || done.size() == parts.size()) {
+        return false;
+      }
+      int[] left = IntStream.range(0, parts.size()).filter(part -> RouteErrors.SWITCHED.equals(replies[part]))
+          .flatMap(part -> Arrays.stream(parts.get(part).places())).sorted().toArray();
+      resumable.resume(whole -> whole.part(left, step(whole), whole.arg(1 + left[0] * step(whole))),
+          rest -> merge(Stream.concat(done.stream(), Stream.of(ReplyReader.open(rest))).toList()));
+      return true;
     }
 
     private List<Reply> all() {

@@ -17,6 +17,7 @@ import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.model.Tenancy;
 import io.pika.core.rpc.WakeTableReply;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
@@ -44,6 +45,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +74,7 @@ class ServerlessRoutingTest implements Upstream {
       .completedFuture(WakeTableReply.getDefaultInstance());
   private int wakeCalls;
   private int compute = 10;
+  private Tenancy tenancy = Tenancy.DEFAULT;
 
   private record Sent(int node, String words, int timeoutMs, @Nullable RequestTag sentTag,
       Callback callback) {
@@ -125,7 +128,7 @@ class ServerlessRoutingTest implements Upstream {
     int leader = state.phase() == Phase.SUSPENDED ? SlotRange.NO_LEADER : compute;
     Table table = new Table(TABLE, "shop", 2, TableState.READY, false, "", CrossSlot.REFUSE, Acks.NONE,
         List.of(new SlotRange(0, 1, compute, leader, List.of(leader))), 0,
-        new Serverless(1, new Serverless.Storage(2, 1, "shop/"), 0, state));
+        new Serverless(1, new Serverless.Storage(2, 1, "shop/"), 0, state), tenancy);
     topology.apply(
         new TopologyChange(topology.version() + 1, false, List.of(), List.of(table), List.of(), List.of()));
   }
@@ -186,6 +189,49 @@ class ServerlessRoutingTest implements Upstream {
     assertThat(sent).extracting(Sent::words).containsExactly("SET a 1", "SET a 2", "GET a", "DBSIZE");
     assertThat(sent.getFirst().timeoutMs).isEqualTo(5_000);
     assertThat(activator.stats().wakes().sum()).isOne();
+  }
+
+  /** Another table has taken its number, and it has woken again. */
+  private void replace() {
+    publish(Phase.SUSPENDED);
+    tenancy = tenancy.withIdentity(99, 99);
+    publish(Phase.WAKING, Phase.ACTIVE);
+    pass(100);
+  }
+
+  @Test
+  void aReplayToAReplacedTableOnlyLooksForItsReply() {
+    publish(Phase.WAKING, Phase.ACTIVE);
+    route("INCR a");
+    sent.removeFirst().callback.done(LOST);
+    replace();
+    assertThat(sent.getLast().tag().isLookup()).isTrue();
+    sent.getLast().answer("-" + RouteErrors.SWITCHED.text() + "\r\n");
+    assertThat(replies).containsExactly(RouteErrors.SWITCHED);
+  }
+
+  @Test
+  void aSplitWriteResumesWithTheKeysThatAReplacedTableHasLeft() {
+    publish(Phase.WAKING, Phase.ACTIVE);
+    List<String> left = new ArrayList<>();
+    router.route(table(), request("DEL a d"), 2, local, new ResumableSink() {
+      @Override
+      public void reply(Reply reply) {
+        replies.add(reply);
+      }
+
+      @Override
+      public void resume(UnaryOperator<Request> rest, UnaryOperator<Reply> merge) {
+        Request part = rest.apply(request("DEL a d"));
+        left.add(part.text(0) + " " + part.text(part.size() - 1));
+        replies.add(merge.apply(Reply.of(part.size() - 1L)));
+      }
+    });
+    sent.getFirst().answer(":1\r\n");
+    sent.get(1).callback.done(REFUSED);
+    replace();
+    assertThat(left).containsExactly(sent.get(1).words);
+    assertThat(replies).containsExactly(Reply.of(2));
   }
 
   /** Activates the table on a shared node that accepts 2 MB, and routes a large write with a small one behind it. */

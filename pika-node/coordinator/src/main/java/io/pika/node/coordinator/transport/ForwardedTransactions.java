@@ -16,6 +16,7 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.ReplySink;
+import io.pika.proxy.routing.RouteErrors;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -124,7 +125,7 @@ public final class ForwardedTransactions implements PeerService {
     public void done(Reply recalled) {
       if (recalled.equals(TaggedHome.NOT_STORED)) {
         start();
-      } else if (recalled instanceof Reply.Err) {
+      } else if (recalled instanceof Reply.Err && !recalled.equals(RouteErrors.SWITCHED)) {
         answer.refuse(PeerStatus.UNCONFIRMED, 0);
       } else {
         send(recalled);

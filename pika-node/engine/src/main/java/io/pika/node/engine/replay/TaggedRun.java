@@ -5,6 +5,7 @@ import io.pika.node.engine.task.Tagged;
 import io.pika.node.store.Batch;
 import io.pika.node.store.InternalKeys;
 import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.routing.RouteErrors;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ public final class TaggedRun implements RequestRun {
   public @Nullable Reply recall() {
     Reply reply = request.tag().isReplay() ? StoredReply.find(keys, request.tag()) : null;
     stored = reply != null;
-    return reply;
+    return reply == null && request.tag().isLookup() ? RouteErrors.SWITCHED : reply;
   }
 
   /**

@@ -267,6 +267,8 @@ public final class RangeExecutor {
     if (stored == null) {
       keys.clear();
       run.store(Reply.OK);
+    } else if (stored instanceof Reply.Err error) {
+      throw new RefusalException(error);
     } else {
       stored.release();
     }

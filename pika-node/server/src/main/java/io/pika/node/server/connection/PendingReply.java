@@ -32,6 +32,8 @@ public final class PendingReply implements ReplySink {
   private volatile @Nullable Reply reply;
   /** Null if running the request again is enough. */
   private @Nullable Runnable afterSwitch;
+  /** It has not run, and is routed again when the replies before it have left. */
+  volatile boolean awaitsRerun;
   private WakeOrder.@Nullable Turn turn;
   private TransactionWindow.@Nullable Place transaction;
 
@@ -82,7 +84,7 @@ public final class PendingReply implements ReplySink {
   }
 
   /** How to route the request again after {@link RouteErrors#SWITCHED}, if not by running it again. */
-  void whenSwitched(Runnable action) {
+  public void whenSwitched(Runnable action) {
     afterSwitch = action;
   }
 

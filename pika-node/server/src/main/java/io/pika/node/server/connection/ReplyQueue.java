@@ -148,9 +148,11 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
     barrier = added;
   }
 
+  /** One at a time: the other table may have other slots, and an earlier request may still be waiting for its outcome. */
   @Override
   public boolean switched(PendingReply place) {
-    owner.routeAgain(place);
+    place.awaitsRerun = true;
+    drainSoon();
     return true;
   }
 
@@ -334,6 +336,10 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
     settled = 0;
     for (PendingReply first = pending.peek(); first != null; first = pending.peek()) {
       Reply reply = first.reply();
+      if (reply == null && first.awaitsRerun) {
+        first.awaitsRerun = false;
+        owner.routeAgain(first);
+      }
       if (reply == null || (messageRest != null && !closed) || !hasBeenFetched(first, reply)) {
         break;
       }

@@ -19,15 +19,19 @@ import io.pika.node.server.local.FollowerReads;
 import io.pika.node.server.session.Session;
 import io.pika.node.server.session.TransactionQueue;
 import io.pika.node.server.session.WatchedKeys;
+import io.pika.proxy.protocol.Access;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.Support;
 import io.pika.proxy.routing.KeyedSink;
 import io.pika.proxy.routing.ReplySink;
+import io.pika.proxy.routing.ResumableSink;
 import io.pika.proxy.routing.RouteErrors;
 import io.pika.proxy.routing.Router;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -71,8 +75,38 @@ public final class KeyRouter implements Dispatcher.KeyCommands, Transactions.Rou
     } else if (KeyReach.canEscalate(request)) {
       runScriptOrSort(connection, table, request, reply);
     } else {
-      router.route(table, request.retain(), session.protocol(), connection.batch(), reply);
+      router.route(table, request.retain(), session.protocol(), connection.batch(),
+          maySplitWrite(table, request) ? resumable(connection, request, reply) : reply);
     }
+  }
+
+  private static boolean maySplitWrite(Table table, Request request) {
+    Command command = request.command();
+    return table.isServerless() && table.slots() > 1 && command != null
+        && command.support() == Support.SPLIT && command.access() == Access.WRITE;
+  }
+
+  private ReplySink resumable(ClientConnection connection, Request request, PendingReply place) {
+    return new ResumableSink() {
+      @Override
+      public void reply(Reply reply) {
+        place.complete(reply);
+      }
+
+      @Override
+      public void resume(UnaryOperator<Request> rest, UnaryOperator<Reply> merge) {
+        place.whenSwitched(() -> {
+          Table table = connection.table();
+          if (table == null) {
+            place.complete(merge.apply(RouteErrors.DROPPED));
+          } else {
+            router.route(table, rest.apply(request), connection.session().protocol(), connection.batch(),
+                reply -> place.complete(merge.apply(reply)));
+          }
+        });
+        place.complete(RouteErrors.SWITCHED);
+      }
+    };
   }
 
   /** On a sharded table in atomic mode, a script or SORT may become a cross-slot transaction, which no later command may overtake. */
