@@ -627,6 +627,31 @@ paths:
                 discard: {$ref: "#/components/schemas/Discard"}
                 ttl: {$ref: "#/components/schemas/BranchTtl"}
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/reshard:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    post:
+      summary: Change the slot count of a serverless table
+      description: >-
+        Copies the table, verifies the copy and switches to it. The job's result has `slots`, `keys`, `verified` and `pauseMs`.
+        Without `keepAs` or `ttl`, the replaced state is kept for the table's retention, and at least 10 minutes.
+        With `dry-run`, the reply is `{table, slots, newSlots, keptFor, notices: [{code, text}]}` instead of a job.
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/key"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [slots]
+              properties:
+                slots: {type: integer, minimum: 1, maximum: 1024, description: A power of two}
+                verify: {type: boolean, default: true}
+                keepAs: {$ref: "#/components/schemas/KeepAs"}
+                discard: {$ref: "#/components/schemas/Discard"}
+                ttl: {$ref: "#/components/schemas/BranchTtl"}
+      responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/ttl:
     parameters: [{$ref: "#/components/parameters/table"}]
     put:

@@ -3,6 +3,7 @@ import type { AccessToken, Commands, Endpoint, Result } from './data';
 import type { Bounds, ComputeClass, RaftGroup, ReadConsistency, Regions, Rollout, RolloutScope, Scaling, Standby } from './elastic';
 import type { KeyRange } from './ranges';
 import { path, request, type Query } from './request';
+import type { Reshard, ReshardPlan } from './reshard';
 import type { Backup, BackupPolicy, BackupStatus, Branch, InPlaceRestore, Kept, NewBranch, Recovery, Restore, Timeline } from './restore';
 import type { ServerlessStatus, Upgrade, WalRecovery } from './serverless';
 import type { Databases, Encryption, EvictionPolicy, Keyring, Limits, MonthUsage, NewTenant, SelfService, Tenant, Usage, UsageQuery } from './tenants';
@@ -138,6 +139,11 @@ export const branches = {
   reset: (table: string, kept: Kept) => post<Job>(`/tables${path(table)}/reset`, kept),
   setTtl: (table: string, ttl: string, seen?: Seen) => put<Table>(`/tables${path(table)}/ttl`, { ttl }, seen),
   setRetention: (table: string, retention: string, seen?: Seen) => put<Table>(`/tables${path(table)}/retention`, { retention }, seen),
+};
+
+export const reshards = {
+  plan: (table: string, reshard: Reshard) => post<ReshardPlan>(`/tables${path(table)}/reshard`, reshard, DRY_RUN),
+  start: (table: string, reshard: Reshard) => post<Job>(`/tables${path(table)}/reshard`, reshard),
 };
 
 export const backups = {

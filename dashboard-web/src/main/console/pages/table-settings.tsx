@@ -16,6 +16,7 @@ import { LimitsCard, TABLE_LIMITS } from '../ui/limits';
 import { useOrder } from '../ui/orders';
 import { Button, Card, For, Quiet, Text, Trouble } from '../ui/parts';
 import { RaftReplicas } from '../ui/raft';
+import { ReshardCard } from '../ui/reshard';
 import { go, to } from '../ui/route';
 import { ClusterWide, useDataFirst, useOwnTenant } from '../ui/scope';
 import { t } from '../words/words';
@@ -30,6 +31,7 @@ export function TableSettings({ table }: { table: Table }) {
         {table.serverless
           ? <SuspendAfterSetting key={table.serverless.suspendAfter} table={table} serverless={table.serverless} />
           : <ClusterWide><Replication key={`${table.replicas}/${table.acks}`} table={table} /><Slots table={table} /></ClusterWide>}
+        {table.serverless && <ReshardCard key={table.name} table={table} />}
         <Serving table={table} />
         {table.limits && <LimitsCard title={t('limits')} hint={t('limits.tableHint')} names={TABLE_LIMITS} limits={table.limits} save={(limits) => api.setLimits(table.name, limits)} />}
         {table.eviction && <EvictionCard key={table.eviction} table={table} saved={table.eviction} />}

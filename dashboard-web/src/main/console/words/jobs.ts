@@ -6,6 +6,7 @@ import { t, tOr } from './words';
 
 export function jobTitle(job: Job): string {
   const restored = restoredTable(job);
+  if (restored && job.kind === 'reshard-table') return t('job.about', { kind: t('kind.reshard-table'), about: restored });
   if (restored) return t('job.about', { kind: job.kind === 'restore-backup' ? t('inPlace.backupJob') : t('inPlace'), about: restored });
   const about = job.table ?? job.tables ?? (job.nodeId === undefined ? undefined : t('node.name', { id: job.nodeId }));
   const kind = tOr(`kind.${job.kind}`, job.kind.replaceAll('-', ' '));

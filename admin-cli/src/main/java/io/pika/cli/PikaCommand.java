@@ -51,6 +51,7 @@ import io.pika.cli.command.process.ServerCommand;
 import io.pika.cli.command.process.UpCommand;
 import io.pika.cli.command.table.ReadConsistencyCommand;
 import io.pika.cli.command.table.RelocateCommand;
+import io.pika.cli.command.table.ReshardCommand;
 import io.pika.cli.command.table.RestoreCommands;
 import io.pika.cli.command.table.ScaleCommand;
 import io.pika.cli.command.table.TableCommands;
@@ -171,6 +172,7 @@ public final class PikaCommand implements Runnable {
       table.addSubcommand(new TableSetCommand(surroundings)).addSubcommand(new RelocateCommand(surroundings))
           .addSubcommand(new ReadConsistencyCommand(surroundings))
           .addSubcommand(new ScaleCommand(surroundings))
+          .addSubcommand(new ReshardCommand(surroundings))
           .addSubcommand(new RestoreCommands.Restore(surroundings))
           .addSubcommand(new RestoreKeysCommand(surroundings))
           .addSubcommand(new RestoreCommands.Reset(surroundings));

@@ -114,6 +114,12 @@ public record Table(int id, String name, int slots, TableState state, boolean bl
 
   public boolean isServerless() { return serverless != null; }
 
+  /** Whether it is being created, and yet has a writer. Only a reshard does that. */
+  public boolean isFilling() {
+    return state == TableState.CREATING && serverless != null
+        && serverless.phase() != Serverless.Phase.SUSPENDED;
+  }
+
   /** Empty for a classic table. */
   public ComputeLayout layout() {
     return serverless == null ? ComputeLayout.EMPTY : serverless.layout();

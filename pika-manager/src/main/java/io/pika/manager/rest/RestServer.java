@@ -54,6 +54,7 @@ import io.pika.manager.rest.node.RestartApi;
 import io.pika.manager.rest.node.SlowLogApi;
 import io.pika.manager.rest.serverless.BranchesApi;
 import io.pika.manager.rest.serverless.LayoutApi;
+import io.pika.manager.rest.serverless.ReshardApi;
 import io.pika.manager.rest.serverless.ScalingApi;
 import io.pika.manager.rest.serverless.ServerlessApi;
 import io.pika.manager.rest.sso.IdentityProvider;
@@ -169,6 +170,7 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new ServerlessApi().routes());
     all.addAll(new LayoutApi().routes());
     all.addAll(new BranchesApi(passwords, channels, nowMs).routes());
+    all.addAll(new ReshardApi(nowMs).routes());
     all.addAll(new RecoveryApi(channels).routes());
     all.addAll(new MetadataRecoveryApi(channels, nowMs).routes());
     all.addAll(new BackupsApi(passwords, nowMs).routes());

@@ -223,7 +223,7 @@ final class SimReplica {
       case POSITIONS -> positions(order);
       case WITHDRAW -> OrderAnswer.newBuilder().setId(order.getId())
           .setWithdraw(withdraw(order.getWithdraw(), nowMs)).build();
-      case TWINS, END, SLOW_LOG, HOT_KEYS, BIG_KEYS, COMMANDS, SLOT_LOAD, BACKUP, ORDER_NOT_SET ->
+      case TWINS, END, SLOW_LOG, HOT_KEYS, BIG_KEYS, COMMANDS, SLOT_LOAD, BACKUP, RESHARD, ORDER_NOT_SET ->
         throw new IllegalStateException("nobody orders that here");
     };
   }

@@ -49,6 +49,7 @@ final class TenantIsolationTest {
       Map.entry("restore", "{'name':'NAME'}"), Map.entry("reset", "{'keepAs':'NAME'}"),
       Map.entry("query", "{'commands':[['GET','k']]}"), Map.entry("commands", "{'commands':[['DEL','k']]}"),
       Map.entry("access-tokens", "{'name':'NAME'}"), Map.entry("scaling", "{}"),
+      Map.entry("reshard", "{'slots':8}"),
       Map.entry("ttl", "{'ttl':'1d'}"), Map.entry("eviction", "{'eviction':'allkeys-lru'}"),
       Map.entry("tokens", "{'name':'NAME','role':'admin'}"),
       Map.entry("password", "{'password':'new password'}"),
@@ -158,8 +159,9 @@ final class TenantIsolationTest {
   }
 
   private void checkOwn(Route route) throws Exception {
+    // A reshard needs a gateway, which these clusters lack.
     Function<TenantFixture, String> path = cluster -> ownPath(route, cluster)
-        + (lastSegment(route).equals("history") ? "?table=orders" : "");
+        + Map.of("history", "?table=orders", "reshard", "?dry-run=true").getOrDefault(lastSegment(route), "");
     if (body(route, "NAME").contains("NAME")) {
       for (String name : List.of("rival/secret", "rival/new", "default/new")) {
         assertThat(compare(route, path, name).status()).as("%s as %s", route.path(), name)

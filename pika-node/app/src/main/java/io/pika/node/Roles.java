@@ -41,6 +41,7 @@ import io.pika.node.objectstore.GuardedObjectStore;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.objectstore.ObjectStores;
 import io.pika.node.quota.UsageReporter;
+import io.pika.node.reshard.Reshards;
 import io.pika.node.server.NodeServer;
 import io.pika.node.service.Credentials;
 import io.pika.node.service.Role;
@@ -196,15 +197,15 @@ final class Roles implements AutoCloseable {
       startServerless(node);
     }
     if (profile.roles().contains(NodeRole.GATEWAY) || profile.roles().contains(NodeRole.DATA)) {
-      startChangeFeed(node);
+      startLogReaders(node);
     }
     node.control().serveBackups(objects == null
         ? BackupCommands.NO_OBJECT_STORE
         : startBackups(node, guard(node, objects, GuardedObjectStore.Witness.NONE))::poll);
   }
 
-  /** With its own connections, which open on first use, so that long polls do not use up the calls of a storage role. */
-  private void startChangeFeed(Node node) throws IOException {
+  /** The change feed and reshards. Their own connections open on first use, so that long polls do not use up the calls of a storage role. */
+  private void startLogReaders(Node node) throws IOException {
     ServiceChannels channels = new ServiceChannels(colocation.rpc(), node.topology(),
         node.credentials()::secret, node.credentials().tls());
     closers.add(channels::close);
@@ -218,6 +219,12 @@ final class Roles implements AutoCloseable {
     closers.add(feed::close);
     metrics.add(feed);
     node.server().serve(feed);
+    storage.pinAs(node.identity().nodeId());
+    Reshards reshards = new Reshards(
+        new Reshards.Parts(node.topology(), node.server().router(), wal, storage, node.admission()));
+    closers.add(reshards::close);
+    metrics.add(reshards);
+    node.control().serveReshards(reshards);
   }
 
   /** The storage server starts first, and shares its guard with the backup service. */

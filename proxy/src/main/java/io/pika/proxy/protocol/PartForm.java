@@ -17,10 +17,11 @@ import java.util.List;
  * WITH request (key, kind, value)...       runs a request in whose slot these keys seem to be; answers as it does
  * MAKE key request                         runs a request that makes a sorted set of that key, which does not stay:
  *                                          answers its members and scores in turn
+ * LOAD attempt step...                     fills the slot for a reshard
  * </pre>
  */
 public enum PartForm {
-  MEMBERS, SCORED, PLACE, DROP, WITH, MAKE;
+  MEMBERS, SCORED, PLACE, DROP, WITH, MAKE, LOAD;
 
   /** What a key of {@link #WITH} is. */
   public static final String STRING = "string";

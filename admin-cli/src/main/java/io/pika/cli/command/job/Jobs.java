@@ -25,6 +25,11 @@ public final class Jobs {
 
   /** {@code create table shop}. */
   public static String title(JobBody job) {
+    if (job.kind().equals("reshard-table") && job.table() != null) {
+      // The job's own table has the name of the replaced state.
+      return "reshard table " + job.table().substring(0, job.table().indexOf('/') + 1)
+          + job.resultOr("replaces", "");
+    }
     return job.kind().replace('-', ' ') + " "
         + Stream.of(job.table(), job.node(), job.tables()).filter(Objects::nonNull).findFirst().orElse("");
   }

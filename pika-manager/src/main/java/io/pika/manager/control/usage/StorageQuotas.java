@@ -60,9 +60,9 @@ final class StorageQuotas {
     long quota = tenant.limits().storedBytes();
     List<TableRecord> tables = quota == 0 ? List.of() : TenantTables.live(state, tenant.id());
     List<TableRecord> caches = tables.stream()
-        .filter(table -> !isReplaced(table) && state.evictionPolicy(table).evicts()).toList();
-    // Otherwise a tenant that uses half of its quota could not write after a restore in place.
-    long exempt = Math.min(quota, tables.stream().filter(StorageQuotas::isReplaced)
+        .filter(table -> !isExempt(table) && state.evictionPolicy(table).evicts()).toList();
+    // Otherwise a tenant that uses half of its quota could not write after a restore in place, or during a reshard.
+    long exempt = Math.min(quota, tables.stream().filter(StorageQuotas::isExempt)
         .mapToLong(table -> sizes.applyAsLong(table.id())).sum());
     long others = storedBytes - exempt
         - caches.stream().mapToLong(table -> sizes.applyAsLong(table.id())).sum();
@@ -78,9 +78,9 @@ final class StorageQuotas {
     return others + caches.stream().mapToLong(this::counted).sum();
   }
 
-  private static boolean isReplaced(TableRecord table) {
+  private static boolean isExempt(TableRecord table) {
     Lineage lineage = table.details().lineage();
-    return lineage != null && lineage.replaced();
+    return table.state() == TableState.CREATING || (lineage != null && lineage.replaced());
   }
 
   /** What one more table gets with unlimited demand, by max-min fairness, beside others of these ascending sizes. */

@@ -29,11 +29,12 @@ public final class ExchangeTasks {
 
   private ExchangeTasks() {}
 
-  /** Adds the swap, and lets each job that restores a table also replace another. */
+  /** Adds the swap and the reshard, and lets each job that restores a table also replace another. */
   public static Map<JobKind, Task> around(Map<JobKind, Task> tasks) {
     Map<JobKind, Task> all = new EnumMap<>(tasks);
     all.replaceAll((kind, task) -> kind.restoresTable() ? context -> restore(context, task) : task);
     all.put(JobKind.SWAP_DATABASES, ExchangeTasks::isolate);
+    all.put(JobKind.RESHARD_TABLE, ReshardTask::run);
     return all;
   }
 
@@ -50,7 +51,7 @@ public final class ExchangeTasks {
     copyAttachments(context);
   }
 
-  private static void copyAttachments(TaskContext context) throws InterruptedException {
+  static void copyAttachments(TaskContext context) throws InterruptedException {
     int old = Integer.parseInt(context.value(Exchanges.REPLACES));
     AttachmentCopies copies = new AttachmentCopies(context.term().state(), context::decide);
     for (AttachmentKind kind : AttachmentKind.values()) {
@@ -71,16 +72,19 @@ public final class ExchangeTasks {
     for (int table : tables) {
       context.decide(new ServerlessRequest.SuspendTable(table));
     }
-    require(
-        term.controller().await(
-            () -> tables.stream().noneMatch(table -> phase(term, table) == Phase.SUSPENDING), STEP_TIMEOUT),
-        "the table did not suspend in time");
+    require(awaitSuspension(term, tables, STEP_TIMEOUT), "the table did not suspend in time");
     if (term.awaitGateways(version, CONFIRM_TIMEOUT)) {
       return;
     }
     for (int table : tables) {
       fence(context, table);
     }
+  }
+
+  static boolean awaitSuspension(Term term, List<Integer> tables, Duration timeout)
+      throws InterruptedException {
+    return term.controller()
+        .await(() -> tables.stream().noneMatch(table -> phase(term, table) == Phase.SUSPENDING), timeout);
   }
 
   private static void fence(TaskContext context, int table) throws InterruptedException {

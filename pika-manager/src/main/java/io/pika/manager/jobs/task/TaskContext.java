@@ -70,9 +70,19 @@ public final class TaskContext {
     return state.values().getOrDefault(name, "");
   }
 
+  /** Like {@link #save}, for a value that is no progress: the error that is being retried stays. */
+  public void saveAttempt(String name, long number) throws InterruptedException {
+    await(update(before -> before.with(Map.of(name, Long.toString(number)))));
+  }
+
   /** Adds or replaces values, and returns when they are durable. */
   public void save(Map<String, String> values) throws InterruptedException {
     await(update(before -> before.with(values).waitingFor("")));
+  }
+
+  /** Adds results that become durable with the task's end, so that it need not wait for a save. */
+  public synchronized void result(Map<String, String> results) {
+    results.forEach((name, value) -> state = state.with(Map.of(TaskState.RESULT + name, value)));
   }
 
   /** May be called often: progress is written at most once a second, and the call does not wait for that. */

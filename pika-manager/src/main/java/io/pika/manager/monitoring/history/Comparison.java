@@ -178,7 +178,7 @@ final class Comparison {
   }
 
   private static Kind done(JobKind kind) {
-    if (kind == JobKind.CREATE_TABLE || kind.restoresTable()) {
+    if (kind == JobKind.CREATE_TABLE || (kind.restoresTable() && kind != JobKind.RESHARD_TABLE)) {
       return Kind.TABLE_CREATED;
     }
     return kind == JobKind.DROP_TABLE ? Kind.TABLE_DROPPED : Kind.JOB_DONE;

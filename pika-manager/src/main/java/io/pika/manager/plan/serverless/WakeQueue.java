@@ -75,7 +75,7 @@ public final class WakeQueue {
   }
 
   public static boolean canWake(@Nullable TableRecord table) {
-    return table != null && table.isServerless() && table.state() == TableState.READY
+    return table != null && table.isServerless() && table.state() != TableState.DROPPING
         && table.asServerless().phase() == Phase.SUSPENDED;
   }
 }

@@ -31,7 +31,8 @@ public enum JobKind {
   VERIFY_BACKUP(JobStep.ACCEPT, JobStep.RUN),
   DELETE_BACKUP(JobStep.ACCEPT, JobStep.RUN),
   DELETE_PREFIX(JobStep.ACCEPT, JobStep.RUN),
-  SWAP_DATABASES(JobStep.ACCEPT, JobStep.RUN);
+  SWAP_DATABASES(JobStep.ACCEPT, JobStep.RUN),
+  RESHARD_TABLE(JobStep.RESERVE, JobStep.RUN, JobStep.ANNOUNCE);
 
   private final List<JobStep> steps;
 
@@ -66,6 +67,9 @@ public enum JobKind {
   public List<WorkKind> backgroundWork() {
     if (movesSlots() || steps.getLast().repartitions() || this == SET_REPLICATION || this == REMOVE_NODE) {
       return List.of(WorkKind.COPY, WorkKind.FULL_SYNC);
+    }
+    if (this == RESHARD_TABLE) {
+      return List.of(WorkKind.COPY);
     }
     return this == CREATE_BACKUP || this == VERIFY_BACKUP || this == RESTORE_BACKUP
         ? List.of(WorkKind.BACKUP)

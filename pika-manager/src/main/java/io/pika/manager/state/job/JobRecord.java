@@ -91,7 +91,7 @@ public record JobRecord(long id, JobKind kind, int subject, String name, JobStat
   }
 
   public JobRecord holding(List<Integer> tables) {
-    return tables.isEmpty()
+    return tables.isEmpty() && heldTables().isEmpty()
         ? this
         : with(
             task.with(Map.of(HOLDS, tables.stream().map(String::valueOf).collect(Collectors.joining(" ")))));

@@ -42,7 +42,7 @@ final class Activations {
   private Activations() {}
 
   static Decision wake(StateView state, TableRecord table, ServerlessRequest.WakeTable wake) {
-    if (table.state() == TableState.CREATING) {
+    if (table.state() == TableState.CREATING && !Reshards.isFilling(state, table)) {
       return new Decision.Rejected(Refusal.conflict("table_not_ready",
           "table " + table.name() + " is being restored", "wait until its job is done"));
     }

@@ -66,7 +66,7 @@ final class ElasticSettings {
         ? null
         : Refusal.invalid("invalid_scaling",
             "table " + table.name() + " cannot have more writers than slots (" + table.slots() + ")",
-            "create the table with more --slots");
+            "add slots with ./pika table reshard");
   }
 
   static Decision resize(StateView state, TableRecord table, ServerlessRequest.Resize resize) {

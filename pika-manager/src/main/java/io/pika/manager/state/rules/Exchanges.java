@@ -64,7 +64,8 @@ public final class Exchanges {
     }
     return state.runningJobs().stream().anyMatch(
         job -> job.step() == JobStep.RUN && Integer.toString(id).equals(job.task().values().get(REPLACES)))
-            ? Refusal.conflict("table_in_use", "table " + table.name() + " is already being restored",
+            ? Refusal.conflict("table_in_use",
+                "table " + table.name() + " is already being restored or resharded",
                 "wait for that job, or cancel it")
             : null;
   }
@@ -121,10 +122,13 @@ public final class Exchanges {
     if (held.isEmpty() || held.size() < job.heldTables().size()) {
       return List.of();
     }
-    return job.kind() == JobKind.SWAP_DATABASES
-        ? List.of(new Change.TablePut(named(state, held.getFirst(), held.getLast())),
-            new Change.TablePut(named(state, held.getLast(), held.getFirst())))
-        : replace(state, held.getFirst(), Objects.requireNonNull(state.table(job.subject())), nowMs);
+    if (job.kind() == JobKind.SWAP_DATABASES) {
+      return List.of(new Change.TablePut(named(state, held.getFirst(), held.getLast())),
+          new Change.TablePut(named(state, held.getLast(), held.getFirst())));
+    }
+    TableRecord filled = Objects.requireNonNull(state.table(job.subject()));
+    return replace(state, held.getFirst(),
+        job.kind() == JobKind.RESHARD_TABLE ? Reshards.switched(state, job, filled, nowMs) : filled, nowMs);
   }
 
   /** The table with the name, number and password of another. */
@@ -148,7 +152,9 @@ public final class Exchanges {
         .withCrossSlot(old.crossSlot(), version)
         .with(restored.asServerless().withSuspendAfter(settings.suspendAfterMs())
             .withRetention(settings.retentionMs())
-            .with(settings.scaling().resized(settings.scaling().min(), "")), version)
+            .with(Reshards.fit(settings.scaling(), restored.slots())
+                .resized(restored.asServerless().scaling().desired(), "")),
+            version)
         .with(renamed.details()
             .with(origin.kind() == Lineage.Kind.RECOVERY ? origin.expiringAt(0) : old.details().lineage())
             .with(old.details().readConsistency())

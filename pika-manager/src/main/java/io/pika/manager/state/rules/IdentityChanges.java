@@ -24,6 +24,8 @@ final class IdentityChanges {
     }
     return switch (request) {
       case IdentityRequest.HoldTables hold -> Exchanges.hold(state, hold.job());
+      case IdentityRequest.ReleaseTables release -> Reshards.release(state, release.job());
+      case IdentityRequest.ReserveEpoch reserve -> Reshards.reserveEpoch(state, reserve.job());
       case IdentityRequest.ShareDatabases share -> SharedDatabases.set(state, share);
       case IdentityRequest.ExpireBranch expire ->
         ifLive(state, expire.table(), table -> expire(state, table, expire.atMs()));

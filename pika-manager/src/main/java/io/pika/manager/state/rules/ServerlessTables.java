@@ -39,7 +39,7 @@ public final class ServerlessTables {
   public static Refusal classicOnly(TableRecord table) {
     return Refusal.conflict("serverless_table",
         "table " + table.name() + " is serverless; this operation is for classic tables only",
-        "a serverless table has a fixed slot count and no replicas: its data is in the WAL and the object store");
+        "a serverless table has no replicas: its data is in the WAL and the object store; ./pika table reshard changes its slots");
   }
 
   /** The table is ready and suspended at once; its job only waits for the nodes to learn of it. */
@@ -49,7 +49,7 @@ public final class ServerlessTables {
         : new Decision.Rejected(invalidSlots(create.slots()));
   }
 
-  private static Refusal invalidSlots(int slots) {
+  static Refusal invalidSlots(int slots) {
     return Refusal.invalid("invalid_slots", "a serverless table cannot have " + slots + " slots",
         "use a power of two from 1 to " + Serverless.MAX_SLOTS);
   }

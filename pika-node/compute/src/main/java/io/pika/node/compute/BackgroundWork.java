@@ -2,6 +2,7 @@ package io.pika.node.compute;
 
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
+import io.pika.core.model.TableState;
 import io.pika.core.model.ViewNames;
 import io.pika.node.engine.background.BigKeySearch;
 import io.pika.node.engine.background.Expirer;
@@ -34,9 +35,15 @@ final class BackgroundWork implements AutoCloseable {
 
   BackgroundWork(ComputeParts parts) {
     this.parts = parts;
-    this.expirer = new Expirer(parts.executor(), parts.clock());
+    this.expirer = new Expirer(parts.executor(), parts.clock(), this::isBeingCreated);
     this.replies = new ReplySweeper(parts.executor(), parts.clock());
     this.bigKeys = new BigKeySearch(parts.executor(), () -> fullyCached);
+  }
+
+  /** The source of a reshard may still extend an expiry time that has passed in its copy. */
+  private boolean isBeingCreated(int id) {
+    Table table = parts.topology().table(id);
+    return table != null && table.state() == TableState.CREATING;
   }
 
   void expireIfSmall(Wal.Writer writer, AttachedTable table) {

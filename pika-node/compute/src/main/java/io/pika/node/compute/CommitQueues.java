@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * again. Its log position tells the assignments apart, so that a new one never confirms a write that an old one lost.
  */
 public final class CommitQueues implements Followers {
+  /** After a fence, a writer that has not released its slots may serve reads for this long. */
+  public static final Duration SUCCESSOR_WAIT = CommitQueue.SUCCESSOR_WAIT;
+
   private static final Reply.Err READ_ONLY = Reply
       .error("READONLY You can't write against a read only replica.");
 

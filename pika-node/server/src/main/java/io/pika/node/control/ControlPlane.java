@@ -16,6 +16,7 @@ import io.pika.node.control.barrier.TopologyBarrier;
 import io.pika.node.control.lease.EpochFences;
 import io.pika.node.control.lease.Lease;
 import io.pika.node.control.lease.PeerLeaseGrants;
+import io.pika.node.control.reshard.ReshardCommands;
 import io.pika.node.control.restore.TopologyOffers;
 import io.pika.node.encryption.KeyCalls;
 import io.pika.node.quota.UsageReporter;
@@ -209,6 +210,10 @@ public final class ControlPlane implements AutoCloseable {
 
   public void serveBackups(BackupCommands service) {
     orders.serveBackups(service);
+  }
+
+  public void serveReshards(ReshardCommands service) {
+    orders.serveReshards(service);
   }
 
   /** What other leaders are told that ask this node to back them. */

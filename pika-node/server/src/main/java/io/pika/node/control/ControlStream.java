@@ -18,6 +18,7 @@ import io.pika.core.rpc.WithdrawAnswer;
 import io.pika.core.rpc.WithdrawOrder;
 import io.pika.core.settings.HostPort;
 import io.pika.node.control.lease.PeerLeaseGrants;
+import io.pika.node.control.reshard.ReshardCommands;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
@@ -70,6 +71,7 @@ final class ControlStream implements AutoCloseable {
   private volatile Function<SlotLoadOrder, SlotLoadAnswer> loads = _ -> SlotLoadAnswer.getDefaultInstance();
   private volatile @Nullable Questions questions;
   private volatile @Nullable BackupCommands backups;
+  private volatile @Nullable ReshardCommands reshards;
   private volatile Consumer<Ending> ending = how -> {};
   private volatile boolean stopped;
   private @Nullable Thread thread;
@@ -107,6 +109,10 @@ final class ControlStream implements AutoCloseable {
 
   void serveBackups(BackupCommands service) {
     backups = service;
+  }
+
+  void serveReshards(ReshardCommands service) {
+    reshards = service;
   }
 
   /** Told when the process is to end; may be told again. */
@@ -162,7 +168,7 @@ final class ControlStream implements AutoCloseable {
         switch (order.getOrderCase()) {
           case END -> ending.accept(order.getEnd().getAgain() ? Ending.RESTARTED : Ending.REMOVED);
           case HAND_OVER -> handOvers.execute(() -> carryOut(line, order));
-          case BACKUP -> backupPolls.execute(() -> carryOut(line, order));
+          case BACKUP, RESHARD -> backupPolls.execute(() -> carryOut(line, order));
           case SLOT_LOAD -> measurements.execute(() -> carryOut(line, order));
           case TWINS -> twinOrders.execute(() -> carryOut(line, order));
           case COMMANDS -> commands.execute(() -> carryOut(line, order));
@@ -219,6 +225,12 @@ final class ControlStream implements AutoCloseable {
         yield service == null
             ? answer.setRefusal("the node is still starting").build()
             : answer.setBackup(service.poll(order.getBackup())).build();
+      }
+      case RESHARD -> {
+        ReshardCommands service = reshards;
+        yield service == null
+            ? answer.setRefusal("the node is still starting").build()
+            : answer.setReshard(service.poll(order.getReshard())).build();
       }
       case TWINS -> answer(order.getTwins(), answer);
       case SLOW_LOG, HOT_KEYS, BIG_KEYS, SLOT_LOAD, COMMANDS -> answerPeople(order, answer);

@@ -62,6 +62,6 @@ final class ChangeCursors {
 
   static RefusalException ofAnotherLog() {
     return new RefusalException(
-        "STALECURSOR the cursor is from before a restore or SWAPDB, or from another table; take the cursor $, and copy the table again");
+        "STALECURSOR the cursor is from before a restore, reshard or SWAPDB, or from another table; take the cursor $, and copy the table again");
   }
 }

@@ -83,7 +83,7 @@ public final class ChangeFeed implements MeterBinder, AutoCloseable {
     FunctionCounter.builder("pika.changes.delivered", delivered, LongAdder::sum)
         .description("Changes that PKCHANGES has returned").register(registry);
     FunctionCounter.builder("pika.changes.stale.cursors", staleCursors, LongAdder::sum)
-        .description("Cursors refused as too old, or as from before a restore").register(registry);
+        .description("Cursors refused as too old, or as from before a restore or reshard").register(registry);
     Gauge.builder("pika.changes.waiting", watches, LogWatches::waiting)
         .description("Consumers that wait for a change").register(registry);
   }

@@ -273,7 +273,7 @@ public final class NodeServer implements AutoCloseable {
     return crossSlot.crossTableRelay(activator);
   }
 
-  private Router router() {
+  public Router router() {
     return router;
   }
 

@@ -29,9 +29,15 @@ final class OpenReads {
   /** The servers with a call in flight. */
   private final Set<Integer> called = ConcurrentHashMap.newKeySet();
   private boolean running;
+  /** 0 on a compute node, which the server knows by its credential. */
+  private volatile int self;
 
   OpenReads(Topology topology) {
     this.topology = topology;
+  }
+
+  void pinAs(int node) {
+    self = node;
   }
 
   synchronized void add(RemoteTable table) {
@@ -101,7 +107,7 @@ final class OpenReads {
       return;
     }
     // The first table is the one that every node may name, so a table that has just left cannot get the call refused.
-    PinRequest.Builder request = PinRequest.newBuilder().setTable(ComputeCaller.WARM_UP_TABLE);
+    PinRequest.Builder request = PinRequest.newBuilder().setTable(ComputeCaller.WARM_UP_TABLE).setNode(self);
     Map<Integer, Long> offsets = new HashMap<>();
     pinned.forEach(table -> offsets.merge(table.id(), table.pin(), Math::min));
     boolean answered = pinned.getFirst().router()

@@ -62,6 +62,11 @@ public final class ReadClient implements TableReads.Source {
     this.timeout = timeout;
   }
 
+  /** For a node that is no compute node, whose pins would otherwise count as those of the table's writer. */
+  public void pinAs(int node) {
+    open.pinAs(node);
+  }
+
   @Override
   public TableReads open(int table, LongSupplier pin) {
     RemoteTable reads = new RemoteTable(table, router(table), pin, open, local);
@@ -87,12 +92,23 @@ public final class ReadClient implements TableReads.Source {
   /** The {@link ChangeRows} of the first changes before a committed record boundary. */
   public List<TableReads.Row> changes(int table, ChangeRows.Start start, long end, TableReads.Limits limits)
       throws StorageException {
+    return changes(table, ChangeRows.encode(start), end, limits);
+  }
+
+  /** The same, and also the names of the changed elements. Needs feature level 4. */
+  public List<TableReads.Row> changesWithElements(int table, ChangeRows.Start start, long end,
+      TableReads.Limits limits) throws StorageException {
+    return changes(table, ChangeRows.encodeWithElements(start), end, limits);
+  }
+
+  private List<TableReads.Row> changes(int table, byte[] request, long end, TableReads.Limits limits)
+      throws StorageException {
     ReadHeader header = ReadHeader.newBuilder().setOperation(ReadOperation.READ_CHANGES).setTable(table)
         .setWalOffset(end)
         .setMaxEntries(limits.maxEntries()).setEnoughBytes(limits.enoughBytes())
         .setMaxValueBytes(limits.maxValueBytes()).build();
     try (ReadRouter router = router(table)) {
-      return router.read(header, List.of(ChangeRows.encode(start))).rows().stream()
+      return router.read(header, List.of(request)).rows().stream()
           .map(Objects::requireNonNull).toList();
     }
   }

@@ -8,6 +8,7 @@ import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.command.reply.ReplyItems;
 import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.engine.task.Transaction;
+import io.pika.node.load.SlotLoad;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.generic.Staging;
@@ -47,6 +48,7 @@ public final class PartCommands {
       case DROP -> Reply.of(keys.delete(args.takeBytes()) ? 1 : 0);
       case WITH -> with(args, keys);
       case MAKE -> make(args, keys);
+      case LOAD -> SlotLoad.run(args, keys);
     };
   }
 

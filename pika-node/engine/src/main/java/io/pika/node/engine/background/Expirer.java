@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,7 @@ public final class Expirer implements AutoCloseable {
 
   private final SlotExecutor executor;
   private final InstantSource clock;
+  private final IntPredicate isPaused;
   private final DueSlots due;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition earlier = lock.newCondition();
@@ -59,6 +61,12 @@ public final class Expirer implements AutoCloseable {
   private final Thread thread;
 
   public Expirer(SlotExecutor executor, InstantSource clock) {
+    this(executor, clock, _ -> false);
+  }
+
+  /** Leaves the keys of a table alone while the predicate holds for its id. */
+  public Expirer(SlotExecutor executor, InstantSource clock, IntPredicate isPaused) {
+    this.isPaused = isPaused;
     this.executor = executor;
     this.clock = clock;
     this.due = executor.store().due();
@@ -183,7 +191,7 @@ public final class Expirer implements AutoCloseable {
 
   private int expire(DueSlots.Due slot) {
     long epoch = executor.leadership().epoch(slot.table(), slot.slot());
-    if (executor.isHeld(slot.table(), slot.slot())) {
+    if (executor.isHeld(slot.table(), slot.slot()) || isPaused.test(slot.table())) {
       due.offer(slot.table(), slot.slot(), clock.millis() + HELD_RETRY_MS);
       return 0;
     }

@@ -62,6 +62,17 @@ class ExpirerTest {
   }
 
   @Test
+  void aPausedTableKeepsItsExpiredKeysUntilThePauseEnds() throws Exception {
+    put(1, "soon", 2000);
+    Expirer expirer = new Expirer(engine.executor(), () -> Instant.ofEpochMilli(engine.bench.nowMs),
+        _ -> engine.bench.nowMs < 3000);
+    engine.bench.nowMs = 2000;
+    assertThat(expirer.turn()).isZero();
+    engine.bench.nowMs = 3000;
+    assertThat(expirer.turn()).isEqualTo(1);
+  }
+
+  @Test
   void catchingUpTakesSeveralPassesWhileTimeGoesOn() throws Exception {
     for (int i = 0; i < 3 * Expirer.KEYS_PER_SLOT; i++) {
       put(1, "key" + i, 1500);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Answers one READ_CHANGES. Elements, index rows, stored replies and prepared transactions are left out. */
+/** Answers one READ_CHANGES. Index rows, stored replies and prepared transactions are left out, and elements unless they are asked for. */
 final class ChangeScan implements RecordView.Effects {
   private static final ByteBuffer NO_VALUE = ByteBuffer.allocate(0);
   private static final ByteBuffer FIRST_ENTRY = ByteBuffer.wrap(new byte[]{ChangeRows.ENTRY});
@@ -19,9 +19,15 @@ final class ChangeScan implements RecordView.Effects {
   /** Bounds the memory for a record with millions of changes. */
   private static final int MAX_PER_RECORD = 1 << 14;
 
+  /** The first byte of an element's key in the log. */
+  private static final byte ELEMENT = 2;
+  /** The collections between 0, which has the index definitions, and this one hold derived rows. */
+  private static final long FIRST_COLLECTION = 256;
+
   private record Row(ByteBuffer key, ByteBuffer value) {}
 
   private final RetainedLog log;
+  private final ChangeRows.Detail detail;
   private final RowSink rows;
   /** Of the current record. */
   private final List<Row> changes = new ArrayList<>();
@@ -31,7 +37,8 @@ final class ChangeScan implements RecordView.Effects {
   private OptionalLong seekingMs = OptionalLong.empty();
   private boolean full;
 
-  ChangeScan(RetainedLog log, RowSink rows) {
+  ChangeScan(RetainedLog log, ChangeRows.Detail detail, RowSink rows) {
+    this.detail = detail;
     this.log = log;
     this.rows = rows;
   }
@@ -87,6 +94,8 @@ final class ChangeScan implements RecordView.Effects {
   public void put(ByteBuffer key, ByteBuffer value) {
     if (key.get(0) == ChangeRows.ENTRY) {
       collect(key, value);
+    } else {
+      collectElements(key, NO_VALUE);
     }
   }
 
@@ -100,6 +109,15 @@ final class ChangeScan implements RecordView.Effects {
   public void deleteRange(ByteBuffer from, ByteBuffer to) {
     if (from.equals(FIRST_ENTRY)) {
       collect(FLUSH, NO_VALUE);
+    } else {
+      collectElements(from, to);
+    }
+  }
+
+  private void collectElements(ByteBuffer from, ByteBuffer to) {
+    if (detail == ChangeRows.Detail.ELEMENTS && from.get(0) == ELEMENT
+        && (from.getLong(1) == 0 || from.getLong(1) >= FIRST_COLLECTION)) {
+      collect(ChangeRows.ElementsRow.encode(from, to), NO_VALUE);
     }
   }
 

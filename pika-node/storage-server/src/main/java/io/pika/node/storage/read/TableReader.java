@@ -169,8 +169,9 @@ public final class TableReader implements AutoCloseable {
   }
 
   /** Adds the first changes before a committed record boundary. */
-  public void changes(ChangeRows.Start start, long end, RowSink rows) throws StorageException {
-    new ChangeScan(new RetainedLog(table.get()), rows).run(start, end);
+  public void changes(ChangeRows.Start start, ChangeRows.Detail detail, long end, RowSink rows)
+      throws StorageException {
+    new ChangeScan(new RetainedLog(table.get()), detail, rows).run(start, end);
   }
 
   /** Fetches what reads of these keys would need. */

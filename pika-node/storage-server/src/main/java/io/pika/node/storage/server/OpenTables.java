@@ -115,7 +115,9 @@ final class OpenTables {
   /** A branch that is still being created has no manifest yet, and would look empty. */
   private @Nullable Table readable(int id) {
     Table table = options.topology().table(id);
-    return table != null && table.isServerless() && table.state() == TableState.READY ? table : null;
+    return table != null && table.isServerless() && (table.state() == TableState.READY || table.isFilling())
+        ? table
+        : null;
   }
 
   private StoredTable stored(Table table) {

@@ -367,7 +367,8 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
         yield true;
       }
       case READ_CHANGES -> {
-        reader.changes(ChangeRows.decode(keys.getFirst()), at.walOffset(), rows);
+        ChangeRows.Detail detail = ChangeRows.Detail.decode(keys.getFirst());
+        reader.changes(ChangeRows.decode(keys.getFirst()), detail, at.walOffset(), rows);
         yield true;
       }
       case READ_WARM -> {

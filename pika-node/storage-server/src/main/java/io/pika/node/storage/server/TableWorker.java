@@ -32,6 +32,7 @@ final class TableWorker {
   private static final int COLLECTIONS_PER_WINDOW = 24;
   private static final long MIN_COLLECTION_INTERVAL_MS = 1000;
   private static final long MAX_COLLECTION_INTERVAL_MS = 300_000;
+  private static final Duration FILLING_INTERVAL = Duration.ofMillis(500);
   private static final Duration REST_AFTER = Duration.ofMinutes(1);
 
   private interface Job {
@@ -77,6 +78,8 @@ final class TableWorker {
   private String error = "";
   private volatile String readError = "";
   private volatile boolean dropped;
+  /** Whether a reshard was still filling the table at the last upload. */
+  private volatile boolean wasFilling;
   /** The table's log is known not to wait for a resume. */
   private volatile boolean resumed;
 
@@ -233,7 +236,7 @@ final class TableWorker {
     if (table.state() == TableState.DROPPING) {
       return uploader.isFolding() ? null : this::drop;
     }
-    if (table.state() == TableState.CREATING) {
+    if (table.state() == TableState.CREATING && !table.isFilling()) {
       return null;
     }
     follow(table);
@@ -247,7 +250,10 @@ final class TableWorker {
       };
     }
     if (lagBytes() > 0 && !uploader.isStalled() && isUploadDue(table)) {
-      return () -> upload(policy, windowStartMs);
+      return () -> {
+        wasFilling = table.isFilling();
+        return upload(policy, windowStartMs);
+      };
     }
     boolean due = failed || maintenanceOwed || (!inspected && needsInspection(table))
         || uploader.needsMaintenance(policy, windowStartMs);
@@ -273,6 +279,10 @@ final class TableWorker {
 
   private boolean isUploadDue(Table table) {
     if (isSuspended(table) || walStart < urgentEnd || lagBytes() >= uploadAtBytes) {
+      return true;
+    }
+    // A reshard waits for the upload of its copy, and a recovery from the bucket needs its last round.
+    if ((table.isFilling() || wasFilling) && lag().compareTo(FILLING_INTERVAL) >= 0) {
       return true;
     }
     Duration late = lag().minus(pace.intervalOf(id));
