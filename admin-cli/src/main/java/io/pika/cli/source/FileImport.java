@@ -128,6 +128,8 @@ public final class FileImport {
 
   private void readRdb(InputStream in, Part part, RdbFile.Position from) throws IOException {
     RdbFile file = new RdbFile(in, from, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+    file.recallTemplates(() -> FileFormat
+        .contents(new BufferedInputStream(Files.newInputStream(Path.of(part.name))), options.source()));
     new RdbSource(run).read(file);
     run.compare();
     readLog(file.rest(), part, new Place.InLog(part.start + file.offset(), 0));

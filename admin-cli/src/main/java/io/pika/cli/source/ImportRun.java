@@ -165,10 +165,20 @@ final class ImportRun implements AutoCloseable {
 
   /** Counts a key or command of a module. @param what a plural noun phrase */
   void moduleData(String what, byte[] name) throws IOException {
+    moduleData(what, name, "--skip-modules accepts this");
+  }
+
+  /** Counts a module value of a snapshot that cannot be read. A scan does not depend on the encoding of JSON. */
+  void unreadableModuleValue(String moduleType, byte[] name) throws IOException {
+    moduleData("keys of type " + moduleType, name,
+        "--scan of the live server reads JSON in any encoding; --skip-modules accepts the loss");
+  }
+
+  private void moduleData(String what, byte[] name, String advice) throws IOException {
     if (options.skipModules()) {
       tally.skipped().add(what, 1, Tally.shown(name));
     } else {
-      tally.leftOut(what + " (--skip-modules accepts this)", 1, Tally.shown(name));
+      tally.leftOut(what + " (" + advice + ")", 1, Tally.shown(name));
     }
   }
 

@@ -92,7 +92,7 @@ final class RdbSource implements RdbFile.ModuleListener {
   @Override
   public void key(long database, byte[] name, String moduleType) throws IOException {
     if (isChosen(database, name)) {
-      run.moduleData("keys of type " + moduleType, name);
+      run.unreadableModuleValue(moduleType, name);
     }
   }
 

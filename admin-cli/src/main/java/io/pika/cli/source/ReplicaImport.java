@@ -124,8 +124,9 @@ final class ReplicaImport {
     run.meter().totalBytes(Files.size(file));
     try (InputStream in = Files.newInputStream(file)) {
       in.skipNBytes(from.offset());
-      new RdbSource(run)
-          .read(new RdbFile(in, from, Runtime.getRuntime().maxMemory() / HEAP_SHARE));
+      RdbFile rdb = new RdbFile(in, from, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+      rdb.recallTemplates(() -> Files.newInputStream(file));
+      new RdbSource(run).read(rdb);
     }
     run.compare();
   }

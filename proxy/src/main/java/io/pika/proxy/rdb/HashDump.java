@@ -80,6 +80,8 @@ public final class HashDump {
       case HASH_METADATA -> readWithMetadata(in, expiring);
       case HASH_LISTPACK_EX -> readExpiringListpack(in, expiring);
       case HASH_VALKEY -> readValkey(in, expiring);
+      case HASH_TEMPLATE_LISTPACK, HASH_TEMPLATE_LISTPACK_REF, HASH_TEMPLATE_ARRAY, HASH_TEMPLATE_ARRAY_REF ->
+        in.templates().readHash(type, each);
       default -> throw new IllegalStateException(type + " is no hash");
     }
   }

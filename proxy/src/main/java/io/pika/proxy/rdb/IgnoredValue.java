@@ -41,4 +41,9 @@ public class IgnoredValue implements RdbValue, StreamDump.Sink {
   public boolean owned(StreamDump.Id id) {
     return true;
   }
+
+  @Override
+  public boolean released(StreamDump.Id id) {
+    return true;
+  }
 }

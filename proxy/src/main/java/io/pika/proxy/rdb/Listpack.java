@@ -73,6 +73,10 @@ final class Listpack implements Packed {
 
   private void skipLength(int length) {
     int groups = ListpackWriter.lengthBytes(length);
+    // For lengths such as 16,383, Redis 8.8 and early releases of 8.10 leave out a leading zero.
+    if (groups > 2 && length >> 7 * (groups - 1) == 0 && in.peek() != 0) {
+      groups--;
+    }
     long told = 0;
     for (int i = 0; i < groups; i++) {
       int group = in.take();

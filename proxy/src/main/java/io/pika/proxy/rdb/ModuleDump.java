@@ -15,6 +15,8 @@ final class ModuleDump {
   private static final int VERSION_BITS = 10;
   /** Version 3 is JSON text, which Redis and Valkey both read. */
   private static final long JSON_ID = id(RdbType.Kind.JSON, 3);
+  /** Version 4 is CBOR, which Redis writes since 8.8. */
+  private static final long JSON_CBOR_ID = id(RdbType.Kind.JSON, 4);
   private static final long BLOOM_ID = id(RdbType.Kind.BLOOM, 4);
   private static final int SIGNED = 1;
   private static final int UNSIGNED = 2;
@@ -31,6 +33,9 @@ final class ModuleDump {
 
   /** Null for another module, or another encoding version. */
   static @Nullable RdbType typeOf(long id) {
+    if (id == JSON_CBOR_ID) {
+      return RdbType.JSON_CBOR;
+    }
     return id == JSON_ID ? RdbType.JSON : id == BLOOM_ID ? RdbType.BLOOM : null;
   }
 

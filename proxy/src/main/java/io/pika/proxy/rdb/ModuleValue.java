@@ -13,8 +13,21 @@ public record ModuleValue(RdbType type, List<Object> items) {
     return new ModuleValue(RdbType.JSON, List.of(text));
   }
 
-  /** Reads what follows {@link RdbReader#takeType}. */
+  /** Reads what follows {@link RdbReader#takeType}. A JSON document comes as text, whatever its encoding. */
   public static ModuleValue read(RdbType type, RdbReader in) {
+    return read(type, in, Long.MAX_VALUE);
+  }
+
+  /** The same, but throws {@link TooLongException} instead of converting a JSON document to a text above {@code convertedBytesMax}. */
+  public static ModuleValue read(RdbType type, RdbReader in, long convertedBytesMax) {
+    ModuleValue stored = readItems(type, in);
+    return type == RdbType.JSON_CBOR
+        ? json(
+            CborJson.toText(stored.item(0, byte[].class), Math.min(convertedBytesMax, in.stringBytesMax())))
+        : stored;
+  }
+
+  private static ModuleValue readItems(RdbType type, RdbReader in) {
     List<Object> items = new ArrayList<>();
     ModuleDump.readItems(in, item -> {
       in.account(item instanceof byte[] bytes ? bytes.length : 0);

@@ -29,15 +29,20 @@ public final class Payload {
     return payload.array();
   }
 
-  /** True where it ends with a version that we know and with its own checksum. */
+  /**
+   * True where it ends with a version that we know and with its own checksum. Redis 8 also accepts 0 for the checksum, and writes that in the
+   * RESTORE commands of its replication stream and AOF.
+   */
   public static boolean isIntact(byte[] payload) {
     if (payload.length < FOOTER_BYTES) {
       return false;
     }
     ByteBuffer footer = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN);
     int versionAt = payload.length - FOOTER_BYTES;
-    return RdbVersion.isKnown(version(payload))
-        && footer.getLong(versionAt + 2) == Crc64.of(payload, 0, versionAt + 2);
+    int version = version(payload);
+    long checksum = footer.getLong(versionAt + 2);
+    return RdbVersion.isKnown(version) && ((checksum == 0 && RdbVersion.isRedisOnly(version))
+        || checksum == Crc64.of(payload, 0, versionAt + 2));
   }
 
   /**

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * file: | REDIS0010 or VALKEY080 | entry ... | ff | crc64 u64 LE, from version 5 on; 0: not computed |
  * entry: | fe | database | , | fb | keys | expiring keys | , | fa | name | value | , | f5 | code of a library |
  *      | | fd | seconds u32 LE | or | fc | milliseconds u64 LE | , | f9 | frequency u8 | , | f8 | idle seconds |
+ *      | | f2 | template, see {@link HashTemplates} |
  *      | | type u8 | key | value |
  * </pre>
  */
@@ -30,6 +31,7 @@ public final class RdbFile {
   private static final int VERSION_DIGITS = 4;
   private static final int VERSION_WITH_CHECKSUM = 5;
 
+  private static final int HASH_TEMPLATE = 0xf2;
   private static final int SLOT_INFO = 0xf4;
   static final int FUNCTION_2 = 0xf5;
   private static final int FUNCTION_EARLY = 0xf6;
@@ -69,6 +71,11 @@ public final class RdbFile {
     }
   }
 
+  /** Opens the file again, at its first byte. */
+  public interface Reopener {
+    InputStream open() throws IOException;
+  }
+
   private final RdbInput in;
   private final RdbReader reader;
   private @Nullable ModuleListener modules;
@@ -92,6 +99,41 @@ public final class RdbFile {
   /** Skips the data of modules from now on. By default it is refused. */
   public void skipModules(ModuleListener listener) {
     modules = listener;
+  }
+
+  /**
+   * Reads the hash templates before the place at which this reading starts, if the file's version can have any. Call it first.
+   */
+  public void recallTemplates(Reopener file) throws IOException {
+    if (!hasTemplates()) {
+      return;
+    }
+    try (InputStream start = file.open()) {
+      RdbFile head = new RdbFile(start, Position.START, reader.stringBytesMax());
+      head.skipModules(new IgnoredModules());
+      boolean beforeKeys = true;
+      while (beforeKeys && head.offset() < offset()) {
+        RdbEntry entry = head.next();
+        beforeKeys = entry instanceof Aux || entry instanceof Library;
+      }
+      reader.templates().addAll(head.reader.templates());
+    }
+  }
+
+  private static final class IgnoredModules implements ModuleListener {
+    @Override
+    public void key(long database, byte[] name, String moduleType) {
+      // Templates precede the keys.
+    }
+
+    @Override
+    public void auxiliary(String moduleType) {
+      // The first reading has reported it.
+    }
+  }
+
+  private boolean hasTemplates() {
+    return RdbType.of(RdbType.HASH_TEMPLATE_ARRAY_REF.code(), version) != null;
   }
 
   /** Between two entries: where the next one begins. */
@@ -138,10 +180,12 @@ public final class RdbFile {
     in.startCopy(bytesMax);
   }
 
-  /** The value that was read, as DUMP would give it; null: it was too long, or is a {@link ModuleValue}. */
+  /** The value that was read, as DUMP would give it; null: it was too long, is a {@link ModuleValue}, or needs a template. */
   public byte @Nullable [] keptValue(RdbType told) {
     byte[] value = in.endCopy();
-    return value == null || told.kind().isModule() ? null : Payload.of(told, value);
+    return value == null || told.kind().isModule() || told.refersToTemplate()
+        ? null
+        : Payload.of(told, value);
   }
 
   /** What was skipped of the value that was read last. */
@@ -200,6 +244,12 @@ public final class RdbFile {
           reader.takeLength();
           reader.takeLength();
         }
+        case HASH_TEMPLATE -> {
+          if (!hasTemplates()) {
+            throw unsupported(code);
+          }
+          reader.templates().readTemplate();
+        }
         case SELECT -> database = reader.takeLength();
         case AUX -> {
           return Optional.of(takeAux());
@@ -233,7 +283,7 @@ public final class RdbFile {
   private Aux takeAux() {
     Aux aux = new Aux(reader.takeString(), reader.takeString());
     if (RdbFileWriter.PRODUCER.equals(new String(aux.name(), StandardCharsets.ISO_8859_1))) {
-      version = Math.max(version, RdbType.HASH_METADATA.version());
+      version = Math.max(version, RdbType.STREAM_LISTPACKS_5.version());
     }
     return aux;
   }
@@ -247,7 +297,7 @@ public final class RdbFile {
     version = Integer.parseInt(digits);
     if (version < 1 || !RdbVersion.isKnown(version)) {
       throw new RdbDamage(MAGIC.length(), "RDB version " + version
-          + " is not supported; the newest supported are " + RdbVersion.MAX_REDIS + " (Redis 8.8) and "
+          + " is not supported; the newest supported are " + RdbVersion.MAX_REDIS + " (Redis 8.10) and "
           + RdbVersion.VALKEY + " (Valkey 9)");
     }
   }

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * Puts the header and the checksum of an {@link RdbFile} around entries that are already encoded.
  *
  * <p>The header always declares the version of Redis 7.0, because it is sent before the keys are known. Redis 7.4 and later load hashes with
- * field expiry under any version, and {@link RdbFile} does so if the file has the field {@link #PRODUCER}.
+ * field expiry under any version, and Redis 8.8 streams with released entries; {@link RdbFile} does so if the file has the field {@link #PRODUCER}.
  */
 public final class RdbFileWriter {
   static final String PRODUCER = "pika-serverless";

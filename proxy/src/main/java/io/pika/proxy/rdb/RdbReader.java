@@ -37,6 +37,7 @@ public final class RdbReader {
   private final long stringBytesMax;
   private long taken;
   private @Nullable String unsupportedModule;
+  private @Nullable HashTemplates templates;
   private int version = RdbVersion.WRITTEN;
   private final Map<UnsupportedPart, Long> skipped = new EnumMap<>(UnsupportedPart.class);
 
@@ -69,6 +70,19 @@ public final class RdbReader {
   RdbReader inVersion(int declared) {
     version = declared;
     return this;
+  }
+
+  /** Those that were read so far. */
+  HashTemplates templates() {
+    if (templates == null) {
+      templates = new HashTemplates(this);
+    }
+    return templates;
+  }
+
+  /** The bound for anything that must be in memory as a whole. */
+  long stringBytesMax() {
+    return stringBytesMax;
   }
 
   void countSkipped(UnsupportedPart part) {

@@ -43,7 +43,12 @@ public enum RdbType {
   STREAM_LISTPACKS_5(27, Kind.STREAM, 14),
   /** Module types share a code, and differ in the id that follows it. */
   JSON(RdbType.MODULE_CODE, Kind.JSON),
-  BLOOM(RdbType.MODULE_CODE, Kind.BLOOM);
+  BLOOM(RdbType.MODULE_CODE, Kind.BLOOM),
+  /** In CBOR. {@link ModuleValue#read} converts it to {@link #JSON}. */
+  JSON_CBOR(RdbType.MODULE_CODE, Kind.JSON),
+  /** See {@link HashTemplates} for these four. */
+  HASH_TEMPLATE_LISTPACK(29, Kind.HASH, 15), HASH_TEMPLATE_LISTPACK_REF(30, Kind.HASH, 15),
+  HASH_TEMPLATE_ARRAY(31, Kind.HASH, 15), HASH_TEMPLATE_ARRAY_REF(32, Kind.HASH, 15);
 
   static final int MODULE_CODE = 7;
 
@@ -102,13 +107,18 @@ public enum RdbType {
     if (type == null || type.version == RdbVersion.WRITTEN) {
       return type;
     }
-    boolean redisOnly = type.version > RdbVersion.LAST_SHARED && type.version != RdbVersion.VALKEY;
+    boolean redisOnly = RdbVersion.isRedisOnly(type.version);
     return version < type.version || redisOnly && version == RdbVersion.VALKEY ? null : type;
   }
 
   /** The RDB version that a payload of this type declares. */
   int version() {
     return version;
+  }
+
+  /** Whether the value needs other parts of its file, and so cannot be a payload. */
+  boolean refersToTemplate() {
+    return this == HASH_TEMPLATE_LISTPACK_REF || this == HASH_TEMPLATE_ARRAY_REF;
   }
 
   public int code() {

@@ -42,12 +42,22 @@ public final class StreamDump {
    *
    * @param pendingCount how many {@link #pending} gives, in the order of IDs
    * @param consumerCount how many {@link #consumers} gives
+   * @param released the pending entries that no consumer owns, in the order in which XNACK released them
    */
   public record WrittenGroup(Group group, long pendingCount, Items<Pending> pending, long consumerCount,
-      Items<WrittenConsumer> consumers) {}
+      Items<WrittenConsumer> consumers, Items<Id> released) {
+    public WrittenGroup(Group group, long pendingCount, Items<Pending> pending, long consumerCount,
+        Items<WrittenConsumer> consumers) {
+      this(group, pendingCount, pending, consumerCount, consumers, _ -> {});
+    }
+  }
 
   /** @param pendingCount how many {@link #pending} gives, in the order of IDs */
-  public record WrittenConsumer(Consumer consumer, long pendingCount, Items<Id> pending) {}
+  public record WrittenConsumer(Consumer consumer, long pendingCount, Items<Id> pending, long activeAtMs) {
+    public WrittenConsumer(Consumer consumer, long pendingCount, Items<Id> pending) {
+      this(consumer, pendingCount, pending, consumer.seenAtMs());
+    }
+  }
 
   /** Takes a stream as it is read, in the order of these methods; what follows a group belongs to it. */
   public interface Sink {
@@ -65,11 +75,20 @@ public final class StreamDump {
     default void active(long atMs) {}
 
     /**
-     * The last consumer has this pending entry. Of all pending entries of a group, each has one consumer.
+     * The last consumer has this pending entry. Of all pending entries of a group, each has one consumer or is {@link #released}.
      *
      * @return false: there is no such pending entry, or another consumer has it
      */
     boolean owned(Id id);
+
+    /**
+     * XNACK has released this pending entry. These follow a group's consumers, in the order of their release.
+     *
+     * @return false: it was not taken, and counts as {@link UnsupportedPart#RELEASED_PENDING}
+     */
+    default boolean released(Id id) {
+      return false;
+    }
   }
 
   private StreamDump() {}

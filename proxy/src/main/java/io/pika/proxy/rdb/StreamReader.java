@@ -179,8 +179,9 @@ public final class StreamReader {
       pending -= readOwned();
     }
     for (long left = isAtLeast(RdbType.STREAM_LISTPACKS_5) ? in.takeCount() : 0; left > 0; left--) {
-      in.take(ID_BYTES);
-      in.countSkipped(UnsupportedPart.RELEASED_PENDING);
+      if (!sink.released(takeRawId(in.take(ID_BYTES)))) {
+        in.countSkipped(UnsupportedPart.RELEASED_PENDING);
+      }
       pending--;
     }
     if (pending != 0) {

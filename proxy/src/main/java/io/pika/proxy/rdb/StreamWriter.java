@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * entry: | flags | ms and sequence from the node's | values ...             | 3 + n |     flag "same fields"
  *        | flags | ms and sequence from the node's | n | field | value | ... | 4 + 2n |
  * </pre>
+ *
+ * <p>The form of Redis 8.8 adds an active time after each seen time, the released IDs after each group's consumers, and the state of idempotent
+ * producers at the end.
  */
 public final class StreamWriter {
   static final int DELETED = 1;
@@ -31,6 +34,9 @@ public final class StreamWriter {
   private static final int NODE_BYTES_MAX = 4096;
   /** stream-node-max-entries. */
   private static final int NODE_ENTRIES_MAX = 100;
+
+  /** stream-idmp-duration and stream-idmp-maxsize, which Redis refuses to load as 0. */
+  private static final int PRODUCER_DEFAULT = 100;
 
   private final RdbWriter nodes;
   private final long bytesMax;
@@ -45,7 +51,22 @@ public final class StreamWriter {
   /** Writes type and value. @param bytesMax see {@link RdbWriter} */
   public static void write(RdbWriter out, Items<Entry> entries, Facts facts, long groupCount,
       Items<WrittenGroup> groups, long bytesMax) {
-    out.putType(RdbType.STREAM_LISTPACKS_2);
+    write(RdbType.STREAM_LISTPACKS_2, out, entries, facts, groupCount, groups, bytesMax);
+  }
+
+  /** The same in the form of Redis 8.8, which a stream needs if a group has released entries. */
+  public static void writeWithReleased(RdbWriter out, Items<Entry> entries, Facts facts, long groupCount,
+      Items<WrittenGroup> groups, long bytesMax) {
+    write(RdbType.STREAM_LISTPACKS_5, out, entries, facts, groupCount, groups, bytesMax);
+    out.putLength(PRODUCER_DEFAULT);
+    out.putLength(PRODUCER_DEFAULT);
+    // No producers, no IDs added, no duplicates.
+    out.putAll(new byte[3]);
+  }
+
+  private static void write(RdbType type, RdbWriter out, Items<Entry> entries, Facts facts, long groupCount,
+      Items<WrittenGroup> groups, long bytesMax) {
+    out.putType(type);
     out.putCounted(to -> {
       StreamWriter writer = new StreamWriter(to, bytesMax);
       entries.each(writer::add);
@@ -58,7 +79,7 @@ public final class StreamWriter {
     putId(out, facts.largestDeleted());
     out.putLength(facts.added());
     out.putLength(groupCount);
-    groups.each(group -> putGroup(out, group));
+    groups.each(group -> putGroup(type, out, group));
   }
 
   /** How many items an entry has in its node, but for this number itself. */
@@ -85,7 +106,7 @@ public final class StreamWriter {
     }
   }
 
-  private static void putGroup(RdbWriter out, WrittenGroup written) {
+  private static void putGroup(RdbType type, RdbWriter out, WrittenGroup written) {
     out.putString(written.group().name());
     putId(out, written.group().last());
     out.putLength(written.group().entriesRead());
@@ -96,12 +117,21 @@ public final class StreamWriter {
       out.putLength(each.deliveries());
     });
     out.putLength(written.consumerCount());
-    written.consumers().each(each -> putConsumer(out, each));
+    written.consumers().each(each -> putConsumer(type, out, each));
+    if (type == RdbType.STREAM_LISTPACKS_5) {
+      long[] released = {0};
+      written.released().each(_ -> released[0]++);
+      out.putLength(released[0]);
+      written.released().each(id -> out.putAll(rawId(id)));
+    }
   }
 
-  private static void putConsumer(RdbWriter out, WrittenConsumer written) {
+  private static void putConsumer(RdbType type, RdbWriter out, WrittenConsumer written) {
     out.putString(written.consumer().name());
     out.putLittleEndian(written.consumer().seenAtMs(), 8);
+    if (type == RdbType.STREAM_LISTPACKS_5) {
+      out.putLittleEndian(written.activeAtMs(), 8);
+    }
     out.putLength(written.pendingCount());
     written.pending().each(id -> out.putAll(rawId(id)));
   }

@@ -233,22 +233,41 @@ class ImportSourcesIT {
     assertThat(table.run(0, mixed, "--replace", "--verify", "0")).contains("was not compared");
   }
 
+  /** Redis 8.10.5 wrote both files. */
+  @Test
+  void hashesWithTemplatesAreImported(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-templates", directory);
+    for (String file : List.of("templates.rdb", "templates.aof")) {
+      Path copy = Files.copy(Path.of("../proxy/src/test/resources/io/pika/proxy/rdb", file),
+          directory.resolve(file));
+      table.run(0, copy.toString(), "--verify", "100%");
+      assertThat(table.call("DBSIZE").number()).as(file).isEqualTo(6);
+      assertThat(table.call("HGET small name").text()).isEqualTo("Ada");
+      assertThat(table.call("HGET large name").text()).isEqualTo("v".repeat(70));
+      assertThat(table.call("HGET long-names id").text()).isEqualTo("2");
+      table.call("FLUSHDB");
+      table.call("FUNCTION FLUSH");
+    }
+  }
+
   @Test
   void gzipIsReadAndModuleKeysAreNamed(TestCluster cluster) throws IOException {
     ImportTarget table = ImportTarget.create(cluster, "import-files", directory);
-    // The JSON key j in the binary encoding with an expiry time, the string a without one, and the JSON key t as text.
-    Path plain = rdb("fc0000000000100000" + "07016a8145e25238df912c0405027b7d00" + "0001610135"
-        + "0701748145e25238df912c0305027b7d00");
+    // The JSON key j in an unknown encoding with an expiry time, the string a without one, and the JSON keys t as text and c as CBOR.
+    Path plain = rdb("fc0000000000100000" + "07016a8145e25238df912c0905027b7d00" + "0001610135"
+        + "0701748145e25238df912c0305027b7d00" + "0701638145e25238df912c04050aa16176d855449a99993e00");
     Path packed = directory.resolve("dump.rdb.gz");
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(packed))) {
       Files.copy(plain, out);
     }
     assertThat(table.run(0, packed.toString(), "--skip-modules"))
-        .contains("skipped 1 key of type ReJSON-RL (encoding version 4): j");
+        .contains("skipped 1 key of type ReJSON-RL (encoding version 9): j");
+    assertThat(table.call("JSON.GET c").text()).isEqualTo("{\"v\":[0.3]}");
     assertThat(table.call("JSON.GET t").text()).isEqualTo("{}");
     assertThat(table.call("GET a").text()).isEqualTo("5");
     assertThat(table.call("TTL a").number()).isEqualTo(-1);
-    assertThat(table.run(1, plain.toString(), "--replace")).contains("left out 1 key of type ReJSON-RL");
+    assertThat(table.run(1, plain.toString(), "--replace"))
+        .containsSubsequence("left out 1 key of type ReJSON-RL", "--scan", "--skip-modules");
     assertThat(table.run(1, log())).contains("made.aof is empty");
     assertThat(table.run(1, "-")).contains("the standard input is empty");
     assertThat(table.run(1, Files.writeString(plain, "BZh9").toString())).contains("bzip2 archive");

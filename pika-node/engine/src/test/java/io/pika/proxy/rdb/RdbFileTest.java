@@ -120,7 +120,7 @@ class RdbFileTest {
 
   @Test
   void whatIsNotReadIsRefusedByName() {
-    assertRefused("REDIS0015", "", "at byte 5: RDB version 15 is not supported; the newest supported are 14");
+    assertRefused("REDIS0016", "", "at byte 5: RDB version 16 is not supported; the newest supported are 15");
     assertRefused("VALKEY081", "", "RDB version 81");
     assertRefused("VALKEY080", "18", "a value has the unknown type 24");
     assertRefused("REDIS0012", "16", "a value has the unknown type 22");

@@ -76,7 +76,7 @@ class StringDumpTest {
 
   @Test
   void aLaterVersionIsNotIntactAndAnEarlierOneIs() {
-    assertThat(Payload.isIntact(sealed(new byte[]{0, 1, 'a'}, 15))).isFalse();
+    assertThat(Payload.isIntact(sealed(new byte[]{0, 1, 'a'}, 16))).isFalse();
     assertThat(Payload.isIntact(sealed(new byte[]{0, 1, 'a'}, 6))).isTrue();
   }
 

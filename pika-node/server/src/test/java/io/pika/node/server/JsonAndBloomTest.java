@@ -190,6 +190,27 @@ class JsonAndBloomTest {
   }
 
   @Test
+  void restoreReadsTheBinaryEncodingOfJson(@TempDir Path directory) throws Exception {
+    try (ServedNode current = new ServedNode(directory, FsyncMode.NO).finalized()) {
+      RespConnection restorer = current.connect();
+      assertThat(restoreCbor(restorer, "a2" + "6176d855489a99993eec78ad60" + "6173820161c3"))
+          .startsWith("ERR ");
+      assertThat(restoreCbor(restorer, "a2" + "6176d855489a99993eec78ad60" + "6173820162c3ab"))
+          .isEqualTo("OK");
+      assertThat(restorer.call("JSON.GET", "j").text()).isEqualTo("{\"v\":[0.3,1e20],\"s\":[1,\"\u00eb\"]}");
+      assertThat(restoreCbor(restorer, "8201")).isEqualTo("ERR Bad data format");
+    }
+  }
+
+  /** A payload of RDB version 14 without a checksum. */
+  private static String restoreCbor(RespConnection restorer, String hex) throws IOException {
+    byte[] payload = HexFormat.of().parseHex("078145e25238df912c0405"
+        + HexFormat.of().toHexDigits((byte) (hex.length() / 2)) + hex + "00" + "0e00" + "00".repeat(8));
+    return restorer.call("RESTORE".getBytes(UTF_8), new byte[]{'j'}, new byte[]{'0'}, payload,
+        "REPLACE".getBytes(UTF_8)).text();
+  }
+
+  @Test
   void theyWaitForFeatureLevel3(@TempDir Path directory) throws Exception {
     try (ServedNode old = new ServedNode(directory, FsyncMode.NO)) {
       RespConnection early = old.connect();

@@ -3,6 +3,7 @@ package io.pika.node.type.generic;
 import io.pika.core.model.FeatureLevel;
 import io.pika.node.bloom.BloomDumps;
 import io.pika.node.json.JsonDocument;
+import io.pika.node.json.text.JsonLimits;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
@@ -175,9 +176,17 @@ public final class Dumps {
       }
       case ZSET -> readSortedSet(keys, key, type, in);
       case LIST -> readList(keys, key, type, in);
-      case JSON -> JsonDocument.put(keys, key, ModuleValue.read(type, in).item(0, byte[].class), 0);
+      case JSON -> JsonDocument.put(keys, key, readJson(type, in), 0);
       case BLOOM -> BloomDumps.restore(keys, key, ModuleValue.read(type, in));
       case STREAM -> StreamDumps.read(keys, key, type, in);
+    }
+  }
+
+  private static byte[] readJson(RdbType type, RdbReader in) {
+    try {
+      return ModuleValue.read(type, in, JsonLimits.MAX_BYTES).item(0, byte[].class);
+    } catch (TooLongException e) {
+      throw new RefusalException("ERR the JSON document would take " + e.getMessage());
     }
   }
 
