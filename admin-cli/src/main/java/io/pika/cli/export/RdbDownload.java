@@ -35,7 +35,7 @@ public final class RdbDownload {
 
   /** What has been received. */
   public record Totals(long keys, long libraries, long hashesWithFieldTtls, long jsonDocuments,
-      long bloomFilters, long bytes) {}
+      long bloomFilters, long bytes, long streamsWithReleasedEntries) {}
 
   private final RedisConnection connection;
   private final Consumer<Totals> progress;
@@ -43,6 +43,7 @@ public final class RdbDownload {
   private long keys;
   private long libraries;
   private long hashesWithFieldTtls;
+  private long streamsWithReleasedEntries;
   private long jsonDocuments;
   private long bloomFilters;
 
@@ -92,6 +93,7 @@ public final class RdbDownload {
           rdb.value(new IgnoredValue());
           keys++;
           hashesWithFieldTtls += key.type() == RdbType.HASH_METADATA ? 1 : 0;
+          streamsWithReleasedEntries += key.type() == RdbType.STREAM_LISTPACKS_5 ? 1 : 0;
         } else if (entry instanceof RdbEntry.Library) {
           libraries++;
         }
@@ -161,6 +163,7 @@ public final class RdbDownload {
   }
 
   private Totals totals(long bytes) {
-    return new Totals(keys, libraries, hashesWithFieldTtls, jsonDocuments, bloomFilters, bytes);
+    return new Totals(keys, libraries, hashesWithFieldTtls, jsonDocuments, bloomFilters, bytes,
+        streamsWithReleasedEntries);
   }
 }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -26,8 +25,6 @@ public final class ScanExtras {
   /** Classic Pika stores a HyperLogLog as a string of one-byte registers without a header. */
   private static final int PIKA_REGISTERS = 1 << 17;
   private static final int PIKA_MAX_RANK = 16;
-  private static final Map<String, UnsupportedPart> STREAM_COUNTERS = Map.of("iids-tracked",
-      UnsupportedPart.IDEMPOTENCY_IDS, "nacked-count", UnsupportedPart.RELEASED_PENDING);
 
   private final ServerInfo info;
   private final Tally tally;
@@ -92,23 +89,17 @@ public final class ScanExtras {
   /** Counts what only the streams of Redis 8 have. */
   void countStreamParts(RedisConnection source, byte[] key) throws IOException {
     if (!info.isClassicPika() && !info.field("redis_version").matches("[1-7]\\..*")) {
-      countStreamFields(
-          source.call(ascii("XINFO"), ascii("STREAM"), key, ascii("FULL"), ascii("COUNT"), ascii("1")), key);
+      countStreamFields(source.call(ascii("XINFO"), ascii("STREAM"), key), key);
     }
   }
 
-  /** @param reply names and values in turn, of a stream or of one of its groups */
+  /** @param reply names and values in turn */
   private void countStreamFields(RedisReply reply, byte[] key) throws IOException {
     List<RedisReply> fields = reply.isError() ? List.of() : reply.items();
     for (int i = 0; i + 1 < fields.size(); i += 2) {
-      UnsupportedPart part = STREAM_COUNTERS.get(fields.get(i).text());
       RedisReply value = fields.get(i + 1);
-      if (part != null && value.number() > 0) {
-        tally.leftOut(part.description(), value.number(), Tally.shown(key));
-      } else if (fields.get(i).text().equals("groups")) {
-        for (RedisReply group : value.items()) {
-          countStreamFields(group, key);
-        }
+      if (fields.get(i).text().equals("iids-tracked") && value.number() > 0) {
+        tally.leftOut(UnsupportedPart.IDEMPOTENCY_IDS.description(), value.number(), Tally.shown(key));
       }
     }
   }

@@ -103,5 +103,10 @@ record BothTakers(ValueTaker first, ValueDigest digest, java.util.function.Consu
     public boolean owned(Id id) {
       return digest.owned(id) && first.owned(id);
     }
+
+    @Override
+    public boolean released(Id id) {
+      return digest.released(id) && first.released(id);
+    }
   }
 }

@@ -190,6 +190,7 @@ public final class LiveKeys {
     to.group(new Group(group, idOf(facts, "last-delivered-id"),
         read == null || read instanceof RedisReply.Nil ? -1 : read.number()));
     Map<String, List<Id>> owned = new HashMap<>();
+    List<Id> released = new ArrayList<>();
     byte[] from = ascii("-");
     int count;
     do {
@@ -199,8 +200,14 @@ public final class LiveKeys {
         List<RedisReply> pending = each.items();
         Id id = id(pending.get(0).text());
         from = after(pending.get(0).text());
-        long deliveredAtMs = System.currentTimeMillis() - pending.get(2).number();
-        to.pending(new Pending(id, deliveredAtMs, pending.get(3).number()));
+        long idleMs = pending.get(2).number();
+        // XNACK leaves an entry without a consumer and with the idle time -1.
+        if (idleMs == -1 && pending.get(1).bytes().length == 0) {
+          to.pending(new Pending(id, 0, pending.get(3).number()));
+          released.add(id);
+          continue;
+        }
+        to.pending(new Pending(id, System.currentTimeMillis() - idleMs, pending.get(3).number()));
         owned.computeIfAbsent(new String(pending.get(1).bytes(), StandardCharsets.ISO_8859_1),
             name -> new ArrayList<>()).add(id);
       }
@@ -212,6 +219,7 @@ public final class LiveKeys {
         to.owned(id);
       }
     }
+    released.forEach(to::released);
   }
 
   private RedisReply demand(byte[]... words) throws IOException {

@@ -26,6 +26,7 @@ public final class StreamWrites implements StreamDump.Sink {
   private long entries;
   private byte[] group = {};
   private byte[] consumer = {};
+  private boolean hasConsumer;
   private PendingList pending = new PendingList();
 
   /** @param account hears of the bytes of each command */
@@ -67,6 +68,7 @@ public final class StreamWrites implements StreamDump.Sink {
   @Override
   public void group(Group told) {
     group = told.name();
+    hasConsumer = false;
     pending = new PendingList();
     add(List.of(ascii("XGROUP"), ascii("CREATE"), KEY, group, text(told.last()), ascii("ENTRIESREAD"),
         number(told.entriesRead())));
@@ -80,6 +82,7 @@ public final class StreamWrites implements StreamDump.Sink {
   @Override
   public void consumer(Consumer told) {
     consumer = told.name();
+    hasConsumer = true;
     add(List.of(ascii("XGROUP"), ascii("CREATECONSUMER"), KEY, group, consumer));
   }
 
@@ -98,6 +101,19 @@ public final class StreamWrites implements StreamDump.Sink {
 
   public void delete(Id id) {
     add(List.of(ascii("XDEL"), KEY, text(id)));
+  }
+
+  /** XNACK FORCE skips a deleted message, so a consumer claims it first. A group without consumers has one just for that. */
+  @Override
+  public boolean released(Id id) {
+    if (!owned(id)) {
+      return false;
+    }
+    add(List.of(ascii("XNACK"), KEY, group, ascii("FAIL"), ascii("IDS"), ascii("1"), text(id)));
+    if (!hasConsumer) {
+      add(List.of(ascii("XGROUP"), ascii("DELCONSUMER"), KEY, group, consumer));
+    }
+    return true;
   }
 
   private void add(List<byte[]> words) {

@@ -27,6 +27,7 @@ public final class ValueDigest implements RdbValue, StreamDump.Sink {
   private static final int PENDING = 4;
   private static final int CONSUMER = 5;
   private static final int OWNED = 6;
+  private static final int RELEASED = 7;
 
   private final Fingerprint fingerprint = new Fingerprint();
   private boolean ignoresJsonOrder;
@@ -155,6 +156,12 @@ public final class ValueDigest implements RdbValue, StreamDump.Sink {
   @Override
   public boolean owned(Id id) {
     sum += take(OWNED, id).take(group).take(consumer).end();
+    return true;
+  }
+
+  @Override
+  public boolean released(Id id) {
+    sum += take(RELEASED, id).take(group).end();
     return true;
   }
 

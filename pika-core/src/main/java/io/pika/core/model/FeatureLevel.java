@@ -11,7 +11,7 @@ public final class FeatureLevel {
   public static final int SERVERLESS = 2;
   /** The object store's marker, automatic metadata backups, archived usage, shared compute nodes, shared databases, eviction and restores in place. */
   public static final int SAFEGUARDS = 3;
-  /** Block format version 4 in the object store, large JSON documents in pages, and text postings in blocks. */
+  /** Block format version 4 in the object store, large JSON documents in pages, text postings in blocks, and the delivery index of streams. */
   public static final int LARGE_TABLES = 4;
 
   /** The lowest level this build supports. */

@@ -13,6 +13,7 @@ import static io.pika.proxy.protocol.Flag.FAST;
 import static io.pika.proxy.protocol.Flag.LEADS;
 import static io.pika.proxy.protocol.Flag.LEVEL_2;
 import static io.pika.proxy.protocol.Flag.LEVEL_3;
+import static io.pika.proxy.protocol.Flag.LEVEL_4;
 import static io.pika.proxy.protocol.Flag.LOADING;
 import static io.pika.proxy.protocol.Flag.LONG;
 import static io.pika.proxy.protocol.Flag.LONG_IF_LARGE;
@@ -175,7 +176,7 @@ public enum Command {
   EXPIRE(IN_SLOT, GENERIC, -3, is(WRITES, FAST), at(1, RW_UPDATE)),
   EXPIREAT(IN_SLOT, GENERIC, -3, is(WRITES, FAST), at(1, RW_UPDATE)),
   EXPIRETIME(IN_SLOT, GENERIC, 2, is(READS, FAST), at(1, RO_ACCESS)),
-  KEYS(OVER_TABLE, GENERIC, 2, is(READS, DANGEROUS)),
+  KEYS(OVER_TABLE, GENERIC, -2, is(READS, DANGEROUS)),
   MIGRATE(OTHER_SERVER, GENERIC, -6, is(WRITES, DANGEROUS), at(3, RW_ACCESS_DELETE),
       allAfter("KEYS", -2, RW_ACCESS_DELETE_INCOMPLETE)),
   MOVE(ON_SESSION, GENERIC, 3, is(WRITES, FAST, WAKES), at(1, RW_ACCESS_UPDATE)),
@@ -215,6 +216,7 @@ public enum Command {
   INCR(IN_SLOT, STRINGS, 2, is(WRITES, DENYOOM, FAST), at(1, RW_ACCESS_UPDATE)),
   INCRBY(IN_SLOT, STRINGS, 3, is(WRITES, DENYOOM, FAST), at(1, RW_ACCESS_UPDATE)),
   INCRBYFLOAT(IN_SLOT, STRINGS, 3, is(WRITES, DENYOOM, FAST), at(1, RW_ACCESS_UPDATE)),
+  INCREX(IN_SLOT, STRINGS, -2, is(WRITES, DENYOOM, FAST, LEVEL_4), at(1, RW_ACCESS_UPDATE)),
   LCS(IN_SLOT, STRINGS, -3, is(READS, LONG), range(1, 1, 1, RO_ACCESS)),
   MGET(SPLIT, STRINGS, -2, is(READS, FAST), from(1, RO_ACCESS)),
   MSET(SPLIT, STRINGS, -3, is(WRITES, DENYOOM), range(1, -1, 2, OW_UPDATE)),
@@ -379,6 +381,7 @@ public enum Command {
   XGROUP(IN_SLOT, STREAMS, -2, is(LEADS)),
   XINFO(IN_SLOT, STREAMS, -2, is(LEADS)),
   XLEN(IN_SLOT, STREAMS, 2, is(READS, FAST), at(1, RO)),
+  XNACK(IN_SLOT, STREAMS, -7, is(WRITES, FAST, LEVEL_4), at(1, RW_UPDATE)),
   XPENDING(IN_SLOT, STREAMS, -3, is(READS), at(1, RO_ACCESS)),
   XRANGE(IN_SLOT, STREAMS, -4, is(READS), at(1, RO_ACCESS)),
   XREAD(IN_SLOT, STREAMS, -4, is(READS, BLOCKING), halfAfter("STREAMS", 1, RO_ACCESS)),
@@ -480,6 +483,7 @@ public enum Command {
   PKCHANGES(ON_SESSION, PIKA, -2, is(READS, NOSCRIPT, NO_MULTI, LEVEL_3, ALONE)),
   PKSETEXAT(IN_SLOT, PIKA, 4, is(WRITES, DENYOOM), at(1, OW_UPDATE)),
   DELVX(IN_SLOT, PIKA, 3, is(WRITES, FAST), at(1, RW_DELETE)),
+  PTYPE(IN_SLOT, PIKA, 2, is(READS, FAST, LEVEL_4), at(1, RO)),
   HSCANX(IN_SLOT, PIKA, -3, is(READS), at(1, RO_ACCESS)),
   PKHSCANRANGE(IN_SLOT, PIKA, -4, is(READS), at(1, RO_ACCESS)),
   PKHRSCANRANGE(IN_SLOT, PIKA, -4, is(READS), at(1, RO_ACCESS)),

@@ -88,13 +88,21 @@ public final class CommandSpec {
 
   /** The error below the feature level that the command needs, where the node that would run it may not know it. */
   public Reply.@Nullable Err refusalAt(int featureLevel) {
-    int needed = group.isModule() || has(Flag.LEVEL_3)
-        ? FeatureLevel.SAFEGUARDS
-        : has(Flag.LEVEL_2) ? FeatureLevel.SERVERLESS : 0;
+    int needed = neededLevel();
     return featureLevel >= needed
         ? null
         : Reply.error("ERR '" + redisName + "' needs feature level " + needed
             + "; upgrade all nodes and run 'pika upgrade finalize'");
+  }
+
+  private int neededLevel() {
+    if (has(Flag.LEVEL_4)) {
+      return FeatureLevel.LARGE_TABLES;
+    }
+    if (group.isModule() || has(Flag.LEVEL_3)) {
+      return FeatureLevel.SAFEGUARDS;
+    }
+    return has(Flag.LEVEL_2) ? FeatureLevel.SERVERLESS : 0;
   }
 
   public Set<Category> categories() {

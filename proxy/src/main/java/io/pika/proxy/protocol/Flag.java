@@ -45,6 +45,8 @@ public enum Flag {
   LEVEL_2(""),
   /** Not shown: the same for feature level 3. */
   LEVEL_3(""),
+  /** Not shown: the same for feature level 4. */
+  LEVEL_4(""),
   /** Not shown: could hurt everybody. */
   DANGEROUS("", Category.DANGEROUS),
   /** Not shown: an administrator's command in the ACL sense only. */

@@ -226,7 +226,7 @@ public final class KeyFinder {
       if (request.argIs(at, "GROUP")) {
         hasNames = true;
         at += 2;
-      } else if (request.argIs(at, "COUNT") || request.argIs(at, "BLOCK")) {
+      } else if (request.argIs(at, "COUNT") || request.argIs(at, "BLOCK") || request.argIs(at, "CLAIM")) {
         at++;
       } else if (!request.argIs(at, "NOACK")) {
         return specified;
@@ -250,7 +250,7 @@ public final class KeyFinder {
         return KeyAccess.RW_ACCESS_UPDATE;
       }
       compares |= request.argIs(i, "IFEQ") || request.argIs(i, "IFNE") || request.argIs(i, "IFDEQ")
-          || request.argIs(i, "IFDNE");
+          || request.argIs(i, "IFDNE") || request.argIs(i, "VX");
     }
     return compares ? KeyAccess.RW_UPDATE : KeyAccess.OW_UPDATE;
   }

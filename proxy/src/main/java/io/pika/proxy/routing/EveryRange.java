@@ -44,6 +44,7 @@ final class EveryRange implements RangeRouter.Answers {
   /** The key ranges by which the slots were chosen; null for a hash table. */
   private @Nullable KeyRanges chosenBy;
   private @Nullable Function<List<Reply>, Reply> reducer;
+  private final @Nullable DeleteLimit limit;
 
   /** @param tableSlots how many the table had when these stood for all keys that they are asked about; {@link #EXACT}: for theirs alone */
   private record Slots(int from, int to, int tableSlots) {}
@@ -65,6 +66,7 @@ final class EveryRange implements RangeRouter.Answers {
     this.call = ranges.identified(call);
     this.maxBytes = maxBytes;
     this.whenAll = whenAll;
+    this.limit = call.is(Command.PKPATTERNMATCHDEL) ? DeleteLimit.of(call.command()) : null;
   }
 
   /** Instead of giving up when the replies exceed the limit, replaces them with one of about half the limit. */
@@ -161,7 +163,7 @@ final class EveryRange implements RangeRouter.Answers {
 
   private void askWhatIsOpen() {
     for (SlotRange next = next(); next != null; next = next()) {
-      ranges.ask(call, next, this);
+      ranges.ask(limit == null ? call : call.with(limit.commandAfter(repliesSoFar())), next, this);
     }
     Result result = resultIfAll();
     if (result != null) {
@@ -169,8 +171,16 @@ final class EveryRange implements RangeRouter.Answers {
     }
   }
 
+  private synchronized List<Reply> repliesSoFar() {
+    return parts.stream().map(Part::reply).toList();
+  }
+
   private synchronized @Nullable SlotRange next() {
-    while (asked < AT_ONCE && !open.isEmpty()) {
+    while (asked < (limit == null ? AT_ONCE : 1) && !open.isEmpty()) {
+      if (limit != null && limit.left(repliesSoFar()) <= 0) {
+        open.clear();
+        return null;
+      }
       Reply.Err end = ranges.end(call);
       Table table = ranges.table(call);
       KeyRanges current = table == null ? null : table.keyRanges();

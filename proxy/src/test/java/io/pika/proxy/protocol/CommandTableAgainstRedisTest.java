@@ -68,8 +68,9 @@ class CommandTableAgainstRedisTest {
     for (int protocol : List.of(2, 3)) {
       for (CommandSpec row : rows()) {
         Request request = Request.of("COMMAND", "INFO", row.redisName());
-        // Redis 7.2 added WITHSCORE.
-        String theirs = normal(ask(protocol, request).replace("rank\r\n:3\r\n", "rank\r\n:-3\r\n"));
+        // Redis 7.2 added WITHSCORE, and Pika the type of KEYS.
+        String theirs = normal(ask(protocol, request).replace("rank\r\n:3\r\n", "rank\r\n:-3\r\n")
+            .replace("$4\r\nkeys\r\n:2\r\n", "$4\r\nkeys\r\n:-2\r\n"));
         String ours = normal(Model.encode(CommandReplies.info(new Args(request, 2)), protocol));
         assertThat(ours).as(row.redisName()).isEqualTo(theirs);
       }

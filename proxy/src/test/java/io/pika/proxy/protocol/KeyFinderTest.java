@@ -56,6 +56,8 @@ class KeyFinderTest {
   void keysBehindCountsAndWordsAreFound() {
     assertThat(positions("ZUNIONSTORE", "d", "2", "a", "b", "WEIGHTS", "1", "2")).containsExactly(1, 3, 4);
     assertThat(positions("XREAD", "COUNT", "1", "STREAMS", "a", "b", "0", "0")).containsExactly(4, 5);
+    assertThat(positions("XREADGROUP", "CLAIM", "0", "GROUP", "g", "streams", "STREAMS", "a", ">"))
+        .containsExactly(7);
     assertThat(positions("MIGRATE", "h", "1", "", "0", "9", "KEYS", "a", "b")).containsExactly(7, 8);
     assertThat(positions("SORT", "a", "BY", "x", "STORE", "b")).containsExactly(1, 5);
   }

@@ -136,6 +136,7 @@ public final class Compatibility {
     boolean refused = expected[0] == '-' && !Arrays.equals(expected, actual);
     return (refused || text(expected).equals("+QUEUED\r\n")) && switch (call.name()) {
       case "ZRANK", "ZREVRANK" -> call.arguments().size() > 3;
+      case "KEYS" -> call.arguments().size() > 2;
       case "XREAD", "XREADGROUP" -> has(call, "+");
       default -> false;
     };

@@ -54,6 +54,56 @@ public final class CurrentGrammars {
         rule("GET", 6, NAME), rule("PEXPIRETIME", 3, NAME), rule("SADD", 1, text("c"), VALUE)), MISTAKE);
   }
 
+  /** INCREX, around the limits of both kinds of number. */
+  public static Grammar boundedIncrements() {
+    Piece whole = oneOf("0", "1", "-1", "5", "-7", "10", "9223372036854775807", "-9223372036854775808");
+    Piece real = oneOf(whole, oneOf("0.1", "-2.5", "1e3", "1.1e4932", "-1.1e4932", "inf", "-inf"));
+    Piece rest = all(options(word("SATURATE"), word("SATURATE")),
+        options(EXPIRY, EXPIRY, word("PERSIST"), word("ENX")));
+    return new Grammar(List.of(
+        rule("INCREX", 10, KEY, maybe(70, all(word("BYINT"), whole)), bounds(whole), rest),
+        rule("INCREX", 8, KEY, bounds(real), word("BYFLOAT"), real, rest),
+        rule("SET", 4, KEY, real, maybe(40, EXPIRY)), rule("GET", 4, KEY), rule("PEXPIRETIME", 5, KEY),
+        rule("DEL", 1, KEY), rule("SADD", 1, text("other"), VALUE)), oneOf("x", "-1", "0", "BYINT", "ENX"));
+  }
+
+  private static Piece bounds(Piece number) {
+    return options(all(word("LBOUND"), number), all(word("UBOUND"), number));
+  }
+
+  /**
+   * XNACK and XREADGROUP CLAIM, among all commands that change pending entries. For the streams {@code k} and {@code other} with the group
+   * {@code g}. No idle time is short enough for a reply to depend on the clock.
+   */
+  public static Grammar releasesAndClaims() {
+    Piece group = text("g");
+    Piece consumer = oneOf("c", "d", "");
+    Piece id = oneOf("1-0", "1-1", "1-2", "1-3", "1-4", "1-7");
+    Piece idle = oneOf("0", "0", "1000000", "1000000", "9000000000000");
+    Piece count = maybe(60, all(word("COUNT"), oneOf("1", "2", "4")));
+    Piece retries = all(word("RETRYCOUNT"), oneOf("0", "7", "9223372036854775807"));
+    Piece from = oneOf(">", ">", ">", ">", "0");
+    Piece streams = all(word("STREAMS"), oneOf(all(KEY, from), all(text("k"), text("other"), from, from)));
+    return new Grammar(List.of(
+        rule("XNACK", 12, KEY, group, oneOf("SILENT", "fail", "FATAL"), maybe(20, word("FORCE")), word("IDS"),
+            counted(id), maybe(30, options(retries, word("FORCE")))),
+        rule("XREADGROUP", 14, word("GROUP"), group, consumer, count, maybe(85, all(word("CLAIM"), idle)),
+            maybe(15, word("NOACK")), streams),
+        rule("XCLAIM", 5, KEY, group, consumer, idle, id,
+            options(word("FORCE"), word("JUSTID"), retries, all(word("TIME"), oneOf("0", "50000", "90000")))),
+        rule("XAUTOCLAIM", 2, KEY, group, consumer, idle, id, count), rule("XACK", 2, KEY, group, id),
+        rule("XADD", 2, KEY, text("1-*"), NAME, VALUE), rule("XDEL", 1, KEY, id),
+        rule("XACKDEL", 1, KEY, group, word("IDS"), counted(id)),
+        rule("XDELEX", 1, KEY, oneOf("DELREF", "ACKED"), word("IDS"), counted(id)),
+        rule("XGROUP", 1, word("SETID"), KEY, group, id),
+        rule("XGROUP", 2, word("DELCONSUMER"), KEY, group, consumer),
+        rule("COPY", 1, text("k"), text("other"), word("REPLACE")), rule("XPENDING", 2, KEY, group),
+        rule("XPENDING", 8, KEY, group, maybe(40, all(word("IDLE"), idle)), text("-"), text("+"), text("100"),
+            maybe(20, consumer)),
+        rule("XINFO", 2, word("CONSUMERS"), KEY, group), rule("XINFO", 2, word("GROUPS"), KEY)),
+        oneOf("x", "-1", "0", "IDS", "CLAIM"));
+  }
+
   public static Grammar valkeyStrings() {
     return new Grammar(List.of(
         rule("SET", 6, NAME, VALUE, maybe(60, all(word("IFEQ"), VALUE)), options(word("GET"), word("XX"))),

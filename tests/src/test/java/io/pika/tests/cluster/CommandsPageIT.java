@@ -126,8 +126,8 @@ class CommandsPageIT {
         RespConnection ours = connect(cluster)) {
       for (Row row : rows()) {
         boolean known = !theirs.call("COMMAND", "INFO", row.redisName()).items().getFirst().isNull();
-        // Redis 7.0 does not know their WITHSCORE.
-        int mostExtra = Set.of("ZRANK", "ZREVRANK").contains(row.name()) ? 0 : 3;
+        // Redis 7.0 does not know their WITHSCORE, or the type of KEYS.
+        int mostExtra = Set.of("ZRANK", "ZREVRANK", "KEYS").contains(row.name()) ? 0 : 3;
         for (int more = 0; known && more <= mostExtra; more++) {
           String[] asked = Stream
               .concat(Stream.of("COMMAND", "GETKEYS"), Stream.of(row.request(more))).toArray(String[]::new);

@@ -68,12 +68,22 @@ final class ImportTarget {
   }
 
   String run(int exitCode, InputStream input, String... arguments) {
+    return execute(exitCode, input, command(arguments));
+  }
+
+  /** Exports the table, and returns the output. */
+  String export(Path file) {
+    return execute(0, InputStream.nullInputStream(),
+        List.of("export", table, file.toString(), "--node", "127.0.0.1:" + cluster.node(1).clientPort()));
+  }
+
+  private String execute(int exitCode, InputStream input, List<String> command) {
     StringWriter output = new StringWriter();
     Screen screen = new Screen(new PrintWriter(output), new PrintWriter(output), Screen.TerminalTraits.NONE);
     int actual = PikaCommand.execute(
         new Surroundings(screen, Map.of(), directory, Path.of("java"), input,
             OutputStream.nullOutputStream(), question -> null, "test"),
-        command(arguments).toArray(String[]::new));
+        command.toArray(String[]::new));
     assertThat(actual).as("%s", output).isEqualTo(exitCode);
     return output.toString();
   }

@@ -113,22 +113,49 @@ class ImportVersionsIT {
   }
 
   @Test
-  void streamStateOfRedis8IsNamed(TestCluster cluster) throws IOException {
+  void streamStateOfRedis8IsCopiedOrNamed(TestCluster cluster) throws IOException {
     try (RedisServer source = start("redis", "cluster-enabled", "yes", "cluster-port",
         Integer.toString(FreePort.any()))) {
       ImportTarget table = ImportTarget.create(cluster, "import-streams", directory);
       send(source, "CLUSTER ADDSLOTSRANGE 0 16383");
       awaitReply(source, "CLUSTER INFO", "cluster_state:ok");
       send(source, "XADD s 1-1 a b", "XADD s IDMP producer one * a c", "XGROUP CREATE s g 0",
-          "XREADGROUP GROUP g c STREAMS s >", "XNACK s g FAIL IDS 1 1-1");
+          "XREADGROUP GROUP g c STREAMS s >", "XNACK s g FAIL IDS 1 1-1", "XGROUP CREATE s empty 0",
+          "XNACK s empty FATAL IDS 1 1-1 FORCE", "XDEL s 1-1");
       for (String rule : List.of("+@all", "-psync", "-dump")) {
         send(source, "ACL SETUSER default " + rule);
-        assertThat(table.run(1, url(source))).contains("1 pending stream entry released by XNACK: s",
-            "1 idempotency ID of stream producers: s");
-        assertThat(table.call("XLEN s").number()).isEqualTo(2);
+        assertThat(table.run(1, url(source))).contains("1 idempotency ID of stream producers: s")
+            .doesNotContain("XNACK", "differ");
+        for (String asked : List.of("XLEN s", "XPENDING s g - + 1", "XPENDING s empty - + 9",
+            "XINFO CONSUMERS s empty")) {
+          assertThat(table.call(asked)).as(asked).isEqualTo(send(source, asked));
+        }
         table.call("FLUSHDB");
       }
     }
+  }
+
+  @Test
+  void releasedEntriesAreImportedAndExported(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-released", directory);
+    String pending = "XPENDING s g - + 1";
+    try (RedisServer source = start("redis", "appendonly", "yes")) {
+      send(source, "XADD s 1-1 a b", "XADD s 1-2 a c", "XGROUP CREATE s g 0",
+          "XREADGROUP GROUP g c CLAIM 0 STREAMS s >", "XNACK s g FAIL IDS 1 1-1 RETRYCOUNT 5",
+          "INCREX n EX 9999");
+      for (String way : List.of(directory + "/appendonlydir", url(source), url(source) + " --scan")) {
+        table.call("FLUSHDB");
+        table.run(0, way.split(" "));
+        assertThat(table.call(pending)).as(way).isEqualTo(send(source, pending));
+      }
+    }
+    Path file = directory.resolve("exported.rdb");
+    assertThat(table.export(file)).contains("needs Redis 8.8");
+    try (RedisServer target = start("redis", "dbfilename", "exported.rdb")) {
+      awaitReply(target, "INFO persistence", "loading:0");
+      assertThat(send(target, pending)).isEqualTo(table.call(pending));
+    }
+    table.run(0, file.toString(), "--replace");
   }
 
   @ParameterizedTest

@@ -34,6 +34,11 @@ record ExportReport(RdbDownload.Totals totals, FieldTtls fieldTtls, @Nullable Li
       screen.hint(
           "the file has hash field TTLs and needs Redis 7.4 or later; for Valkey or an older Redis, use --no-field-ttls");
     }
+    if (totals.streamsWithReleasedEntries() > 0) {
+      screen
+          .hint("the file has stream entries released by XNACK and needs Redis 8.8 or later; for Valkey or an"
+              + " older Redis, claim or acknowledge them first");
+    }
     if (searchIndexes == null) {
       screen.hint("the file has no search indexes, and the table refused FT._LIST, which would name them");
     } else if (!searchIndexes.isEmpty()) {
@@ -41,10 +46,17 @@ record ExportReport(RdbDownload.Totals totals, FieldTtls fieldTtls, @Nullable Li
     }
   }
 
+  private String redisVersion() {
+    if (totals.streamsWithReleasedEntries() > 0) {
+      return "8.8";
+    }
+    return totals.hashesWithFieldTtls() > 0 ? "7.4" : "7.0";
+  }
+
   private ObjectNode json() {
     ObjectNode node = JsonMapper.shared().valueToTree(totals);
     ObjectNode requires = node.putObject("requires");
-    requires.put("redisVersion", totals.hashesWithFieldTtls() > 0 ? "7.4" : "7.0");
+    requires.put("redisVersion", redisVersion());
     ArrayNode modules = requires.putArray("modules");
     if (totals.jsonDocuments() > 0) {
       modules.add("ReJSON");

@@ -46,7 +46,7 @@ class TransferProgressTest {
   @Test
   void anExportShowsItsRate() {
     assertThat(
-        ExportCommand.progress(new RdbDownload.Totals(5, 0, 0, 0, 0, 8 << 20), 10, Duration.ofSeconds(4)))
+        ExportCommand.progress(new RdbDownload.Totals(5, 0, 0, 0, 0, 8 << 20, 0), 10, Duration.ofSeconds(4)))
         .endsWith("] 5 of 10 keys, 8.0 MiB, 2.0 MiB/s");
   }
 }

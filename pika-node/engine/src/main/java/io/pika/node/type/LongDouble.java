@@ -33,8 +33,12 @@ public final class LongDouble {
   private static final Pattern HEX = Pattern
       .compile("0[xX]([0-9a-fA-F]*)(?:\\.([0-9a-fA-F]*))?(?:[pP]([+-]?)([0-9]+))?");
 
-  private static final LongDouble INFINITE = new LongDouble(BigInteger.ZERO, TOO_BIG_EXPONENT);
+  private static final LongDouble INFINITE = new LongDouble(BigInteger.ONE, TOO_BIG_EXPONENT);
   public static final LongDouble ZERO = new LongDouble(BigInteger.ZERO, 0);
+  /** The greatest finite value. */
+  public static final LongDouble MAX = new LongDouble(
+      BigInteger.ONE.shiftLeft(SIGNIFICAND_BITS).subtract(BigInteger.ONE),
+      TOO_BIG_EXPONENT - SIGNIFICAND_BITS);
 
   private final BigInteger significand;
   private final int exponent;
@@ -54,9 +58,18 @@ public final class LongDouble {
     String text = new String(bytes, signed ? 1 : 0, bytes.length - (signed ? 1 : 0),
         StandardCharsets.ISO_8859_1);
     LongDouble magnitude = magnitude(text);
-    return magnitude == null || !negative
-        ? magnitude
-        : new LongDouble(magnitude.significand.negate(), magnitude.exponent);
+    return magnitude == null || !negative ? magnitude : magnitude.negated();
+  }
+
+  public LongDouble negated() {
+    return new LongDouble(significand.negate(), exponent);
+  }
+
+  /** A parsed infinity has a sign and compares as expected. One that {@link #plus} returns is always positive. */
+  public boolean isAbove(LongDouble other) {
+    int common = Math.min(exponent, other.exponent);
+    return significand.shiftLeft(exponent - common)
+        .compareTo(other.significand.shiftLeft(other.exponent - common)) > 0;
   }
 
   public boolean isFinite() { return exponent < TOO_BIG_EXPONENT; }

@@ -111,8 +111,9 @@ final class RuleDice {
     while (words.size() < size) {
       words.add(one(ARGUMENTS));
     }
-    // Redis 7.0 does not know WITHSCORE.
-    boolean newer = (alone == Command.ZRANK || alone == Command.ZREVRANK) && words.size() > 3;
+    // Redis 7.0 does not know WITHSCORE, or the type of KEYS.
+    boolean newer = ((alone == Command.ZRANK || alone == Command.ZREVRANK) && words.size() > 3)
+        || (alone == Command.KEYS && words.size() > 2);
     return newer || isMisjudgedByRedis(alone, words)
         ? command()
         : words.stream().map(RuleDice::bytes).toList();

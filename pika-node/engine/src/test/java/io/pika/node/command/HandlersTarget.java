@@ -69,7 +69,8 @@ public final class HandlersTarget implements Target {
       return refusal;
     }
     if (request.command() == Command.KEYS) {
-      List<byte[]> found = keys.scan(null, ScanOptions.matching(request.arg(1)), Integer.MAX_VALUE).keys();
+      List<byte[]> found = keys.scan(null, ScanOptions.ofKeys(new Args(request, 1)), Integer.MAX_VALUE)
+          .keys();
       return Reply.array(found.stream().map(Reply::bulk).toList());
     }
     KeyHandler handler = handlers.apply(request);

@@ -12,6 +12,7 @@ import io.pika.node.engine.task.RangeTask;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.StoreOptions;
+import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -122,7 +123,7 @@ final class StoreTarget implements Target {
     if (request.command() == Command.KEYS) {
       runAll(batch);
       ranges.keys(new RangeTask(table, SLOT, SLOT, EPOCH, new FutureReply(reply)),
-          ScanOptions.matching(request.arg(1)), Runnable::run);
+          ScanOptions.ofKeys(new Args(request, 1)), Runnable::run);
       return;
     }
     KeyHandler handler = Objects.requireNonNull(handlers.findAlone(request), request::toString);

@@ -108,7 +108,7 @@ class QueueStepsTest {
       deliver(keys);
       group(keys).pendingEdges();
       group(keys).acknowledge(List.of(new StreamId(i + 2, 0)));
-      group(keys).claimIdle(KEY, new AutoClaim(StreamId.ZERO, 1_000_000, 10, false), _ -> {},
+      group(keys).claims().claimIdle(KEY, new AutoClaim(StreamId.ZERO, 1_000_000, 10, false), _ -> {},
           _ -> {});
       stream(keys).delete(List.of(new StreamId(i + 2, 0)));
       stream(keys).last();

@@ -91,6 +91,19 @@ class AtomicBlockingTest {
   }
 
   @Test
+  void claimsAreServedByAReleaseAndByTime() throws IOException {
+    call(other, "XADD b 1-1 f v", "XGROUP CREATE a g $ MKSTREAM", "XGROUP CREATE b g 0",
+        "XREADGROUP GROUP g first STREAMS b >");
+    assertThat(
+        wake("XREADGROUP GROUP g second BLOCK 0 CLAIM 9000000 STREAMS a b > >", 2, "XNACK b g FAIL IDS 1 1-1")
+            .toString())
+        .contains("1-1");
+    assertThat(call(client, "XREADGROUP GROUP g third BLOCK 0 CLAIM 300 STREAMS a b > >").toString())
+        .contains("1-1");
+    assertThat(call(other, "XPENDING b g").toString()).contains("third");
+  }
+
+  @Test
   void aClientThatIsUnblockedOrGoneTakesNothing() throws IOException {
     long id = call(client, "CLIENT ID").number();
     send(client, "BLPOP a b 0");

@@ -24,15 +24,29 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class BlockedGroupReadTest {
   private final RemoteSlot slot;
-  private final Block read;
+  private Block read;
 
   BlockedGroupReadTest(@TempDir Path directory) {
     slot = new RemoteSlot(directory);
     slot.engine.missPercent = 0;
     slot.call("XGROUP CREATE s g 0 MKSTREAM");
-    Request request = RemoteSlot.request("XREADGROUP GROUP g worker BLOCK 0 STREAMS s >");
-    read = new Block(Bytes.of("ticket"), request,
+    read = parse("XREADGROUP GROUP g worker BLOCK 0 STREAMS s >");
+  }
+
+  private Block parse(String line) {
+    Request request = RemoteSlot.request(line);
+    return new Block(Bytes.of("ticket"), request,
         Objects.requireNonNull(slot.jobs.handlers().findWaiting(request)));
+  }
+
+  private void claimAfterAMinute() {
+    read = parse("XREADGROUP GROUP g worker BLOCK 0 CLAIM 60000 STREAMS s >");
+  }
+
+  private void deliverToAnother() {
+    slot.bench.bench.nowMs += 1_000_000;
+    slot.call("XADD s 1-1 f v");
+    slot.call("XREADGROUP GROUP g other STREAMS s >");
   }
 
   @AfterEach
@@ -77,6 +91,50 @@ class BlockedGroupReadTest {
     assertThat(slot.call("XINFO CONSUMERS s g")).isEqualTo("[]");
 
     slot.call("EXPIRE s 1000");
+    assertThat(slot.executor.oneSlot().ifBlocked(RemoteSlot.TABLE, 0, read)).isNull();
+  }
+
+  @Test
+  void claimIsServedWhenAnEntryHasBeenIdleLongEnough() {
+    claimAfterAMinute();
+    deliverToAnother();
+    CompletableFuture<Reply> reply = block(null);
+    assertThat(reply).isNotDone();
+
+    slot.bench.bench.nowMs += 60_000;
+    assertThat(EngineBench.text(reply.join())).contains("1-1", "60000");
+    assertThat(slot.call("XPENDING s g")).contains("worker").doesNotContain("other");
+  }
+
+  @Test
+  void claimNoticesAnEntryThatBecomesPendingWhileItWaits() {
+    claimAfterAMinute();
+    slot.call("XADD s 1-1 f v");
+    slot.call("XGROUP SETID s g $");
+    CompletableFuture<Reply> reply = block(null);
+    slot.call("XCLAIM s g other 0 1-1 FORCE");
+    assertThat(reply).isNotDone();
+
+    slot.bench.bench.nowMs += 60_000;
+    assertThat(EngineBench.text(reply.join())).contains("1-1");
+  }
+
+  @Test
+  void claimIsServedByXnack() {
+    claimAfterAMinute();
+    deliverToAnother();
+    CompletableFuture<Reply> reply = block(null);
+    slot.call("XNACK s g FAIL IDS 1 1-1");
+
+    assertThat(EngineBench.text(reply.join())).contains("1-1");
+  }
+
+  @Test
+  void claimMaySleepThroughASuspendOnlyIfNothingIsPending() {
+    claimAfterAMinute();
+    assertThat(slot.executor.oneSlot().ifBlocked(RemoteSlot.TABLE, 0, read)).isNotNull();
+
+    deliverToAnother();
     assertThat(slot.executor.oneSlot().ifBlocked(RemoteSlot.TABLE, 0, read)).isNull();
   }
 

@@ -246,7 +246,8 @@ class CacheMissTest {
     assertThat(slot.onTable(slot.ranges::countByType)).startsWith("[:3, :0, :0, :0, :0, :0, :1500, :1500");
     assertThat(slot.onTable(slot.ranges::countExpiring)).isEqualTo("[:1500, :15000]");
     slot.engine.missPercent = 100;
-    assertThat(slot.onTable(task -> slot.ranges.delete(task, (key, _) -> key.length == 5))).isEqualTo(":501");
+    assertThat(slot.onTable(task -> slot.ranges.delete(task, (key, _) -> key.length == 5, Long.MAX_VALUE)))
+        .isEqualTo(":501");
     slot.store.tellExpired(true);
     slot.bench.bench.nowMs += 20_000;
     new Expirer(slot.executor, () -> Instant.ofEpochMilli(slot.bench.bench.nowMs++))

@@ -96,6 +96,55 @@ class CurrentCommandsTest {
   }
 
   @Test
+  void boundedIncrementsAnswerAsRedisDoes() {
+    compare(redis, CurrentGrammars.boundedIncrements());
+  }
+
+  @Test
+  void releasesAndClaimsAnswerAsRedisDoes() {
+    compare(redis, CurrentGrammars.releasesAndClaims(), "XADD k 1-0 a 1", "XADD k 1-1 a 1", "XADD k 1-2 a 1",
+        "XADD k 1-3 a 1", "XADD k 1-4 a 1", "XGROUP CREATE k g 0",
+        "XREADGROUP GROUP g c COUNT 3 CLAIM 0 STREAMS k >", "COPY k other");
+  }
+
+  @Test
+  void dumpsCarryReleasedEntriesInTheirOrder() throws IOException {
+    try (RespConnection theirs = redis.connect(); RespConnection ours = node.connect()) {
+      for (List<RespConnection> way : List.of(List.of(theirs, ours), List.of(ours, theirs))) {
+        for (String line : List.of("DEL s", "XADD s 1-1 a 1", "XADD s 1-2 a 2", "XADD s 1-3 a 3",
+            "XGROUP CREATE s g 0", "XGROUP CREATE s idle 0", "XREADGROUP GROUP g c STREAMS s >",
+            "XNACK s g FATAL IDS 1 1-3", "XNACK s g SILENT IDS 1 1-1")) {
+          way.getFirst().call(line.split(" "));
+        }
+        byte[] payload = ((RespValue.Bulk) way.getFirst().call("DUMP", "s")).bytes();
+        assertThat(
+            way.getLast().call(bytes("RESTORE"), bytes("s"), bytes("0"), payload, bytes("REPLACE")).text())
+            .isEqualTo("OK");
+        Transcript.check(way.getLast(), "XPENDING s g --> (3 1-1 1-3 ((c 1)))");
+        assertThat(
+            way.getLast().call("XREADGROUP GROUP g d CLAIM 0 STREAMS s >".split(" ")).items().getFirst()
+                .items().getLast().items())
+            .extracting(entry -> entry.items().getFirst().text() + " " + entry.items().getLast().number())
+            .containsExactly("1-3 " + Long.MAX_VALUE, "1-1 0", "1-2 1");
+      }
+    }
+  }
+
+  @Test
+  void listpackEntriesOfEveryLengthAroundABoundaryAreRestored() throws IOException {
+    try (RespConnection theirs = redis.connect(); RespConnection ours = node.connect()) {
+      theirs.call("DEL", "s");
+      for (int length = 16_374; length < 16_384; length++) {
+        theirs.call("XADD", "s", "1-" + length, "f", "x".repeat(length));
+      }
+      byte[] payload = ((RespValue.Bulk) theirs.call("DUMP", "s")).bytes();
+      assertThat(ours.call(bytes("RESTORE"), bytes("s"), bytes("0"), payload, bytes("REPLACE")).text())
+          .isEqualTo("OK");
+      assertThat(ours.call("XRANGE", "s", "-", "+")).isEqualTo(theirs.call("XRANGE", "s", "-", "+"));
+    }
+  }
+
+  @Test
   void rareFormsAnswerAsTheirOriginDoes() throws IOException {
     dialogue(redis, "HSET h a 1 b 2", "HSCAN h 0 NOVALUES", "HSCAN h 0 NOVALUES MATCH b",
         "HEXPIRE h 99999999999999 FIELDS 1 a", "HPEXPIREAT h 70368744177664 FIELDS 1 a",
@@ -104,7 +153,9 @@ class CurrentCommandsTest {
         "XGROUP CREATE x g 0 MKSTREAM", "XREADGROUP GROUP g c STREAMS x +", "XDELEX none IDS 1 1",
         "WAITAOF 2 0 0", "WAITAOF 0 -1 0", "WAITAOF 0 0 -1",
         "COMMAND GETKEYSANDFLAGS SET a b IFEQ c", "COMMAND GETKEYSANDFLAGS DELEX a",
-        "COMMAND GETKEYSANDFLAGS DELEX a IFEQ b", "COMMAND GETKEYS MSETEX 2 a 1 b 2 NX");
+        "COMMAND GETKEYSANDFLAGS DELEX a IFEQ b", "COMMAND GETKEYS MSETEX 2 a 1 b 2 NX",
+        "XREAD CLAIM 0 STREAMS x 0", "XNACK h g FAIL IDS 1 1", "XNACK x none FAIL IDS 1 1", "INCREX n EX 0",
+        "INCREX n EX 100", "TTL n", "INCREX n PX 900000 ENX", "TTL n", "INCREX n BYFLOAT 1e4933");
     dialogue(valkey, "HSETEX h XX FIELDS 1 a 1", "HSETEX h NX PXAT 4000000000000 FIELDS 1 a 1",
         "HSETEX h NX FIELDS 1 b 1", "HSETEX h XX KEEPTTL FIELDS 1 a 2", "HPEXPIRETIME h FIELDS 2 a b",
         "HGETEX h PERSIST FIELDS 1 a", "HGETDEL h FIELDS 1 a", "EXISTS h");
@@ -156,7 +207,11 @@ class CurrentCommandsTest {
       dialogue(redis, "HSETEX ev EX 9999 FIELDS 4 a 1 b 2 c 3 d 4", "HPERSIST ev FIELDS 1 a",
           "HPERSIST ev FIELDS 1 a", "HEXPIRE ev 9999 FIELDS 1 a", "HEXPIRE ev 0 FIELDS 1 a",
           "HGETEX ev PERSIST FIELDS 1 b", "HGETEX ev PXAT 1 FIELDS 1 b", "HGETDEL ev FIELDS 2 c d",
-          "MSETEX 1 ev 1", "DELEX ev IFEQ 1", "XADD ev 1 a b", "XDELEX ev IDS 1 1", "RENAME ev end");
+          "MSETEX 1 ev 1", "DELEX ev IFEQ 1", "INCREX ev EX 9999", "INCREX ev UBOUND 0",
+          "INCREX ev EX 9999 ENX", "INCREX ev BYFLOAT 1 PERSIST", "INCREX ev PERSIST", "INCREX ev PXAT 1",
+          "XADD ev 1 a b", "XGROUP CREATE ev g 0", "XREADGROUP GROUP g c STREAMS ev >",
+          "XNACK ev g FAIL IDS 1 1", "XREADGROUP GROUP g d COUNT 1 CLAIM 99999999999999 STREAMS ev >",
+          "XCLAIM ev g d 0 1", "XDELEX ev IDS 1 1", "RENAME ev end");
       assertThat(eventsUntilEnd(ours)).hasSizeGreaterThan(12).isEqualTo(eventsUntilEnd(theirs));
     }
   }

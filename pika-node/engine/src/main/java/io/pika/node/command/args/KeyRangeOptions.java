@@ -66,6 +66,14 @@ public final class KeyRangeOptions {
 
   /** The code of a type's name. */
   static byte type(String name) {
+    Byte type = typeOrNull(name);
+    if (type == null) {
+      throw NO_TYPE;
+    }
+    return type;
+  }
+
+  static @Nullable Byte typeOrNull(String name) {
     return switch (name.toLowerCase(Locale.ROOT)) {
       case "string" -> Entry.STRING;
       case "hash" -> Entry.HASH;
@@ -75,7 +83,7 @@ public final class KeyRangeOptions {
       case "stream" -> Entry.STREAM;
       case "rejson-rl" -> Entry.JSON;
       case "mbbloom--" -> Entry.BLOOM;
-      default -> throw NO_TYPE;
+      default -> null;
     };
   }
 }

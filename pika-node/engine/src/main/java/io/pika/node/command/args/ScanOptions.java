@@ -45,20 +45,25 @@ public record ScanOptions(long count, KeyFilter filter, boolean withType) {
     return new ScanOptions(count, filter(pattern, type), withType);
   }
 
-  /** Keys that match a pattern: what KEYS gives. */
+  /** Keys of any type that match a pattern. */
   public static KeyFilter matching(byte[] pattern) {
     return filter(new Glob(pattern), null);
   }
 
-  /** Keys that match a pattern, of one type or any: {@code pattern [type]}, what PKPATTERNMATCHDEL deletes. */
-  public static KeyFilter matchingOfType(Args args) {
-    Glob pattern = new Glob(args.takeBytes());
-    String type = args.hasNext() ? AnyKey.typeName(KeyRangeOptions.type(args.takeText())) : null;
-    args.expectEnd();
-    return filter(pattern, type);
+  /** The arguments of KEYS: {@code pattern [type]}. The type is Pika's addition, and anything else gets Redis's error. */
+  public static KeyFilter ofKeys(Args args) {
+    byte[] pattern = args.takeBytes();
+    if (!args.hasNext()) {
+      return matching(pattern);
+    }
+    Byte type = KeyRangeOptions.typeOrNull(args.takeText());
+    if (type == null || args.hasNext()) {
+      throw new RefusalException(Reply.wrongArity("keys"));
+    }
+    return filter(new Glob(pattern), AnyKey.typeName(type));
   }
 
-  private static KeyFilter filter(@Nullable Glob pattern,
+  static KeyFilter filter(@Nullable Glob pattern,
       @Nullable String type) {
     if (pattern == null && type == null) {
       return KeyFilter.ALL;

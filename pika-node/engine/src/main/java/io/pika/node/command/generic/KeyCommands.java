@@ -53,8 +53,15 @@ public final class KeyCommands {
     handlers.on(Command.RESTORE, this::restore);
     handlers.on(Command.TOUCH, (args, keys) -> count(args, keys, AnyKey::exists));
     handlers.on(Command.TTL, (args, keys) -> timeToLive(args, keys, KeyCommands::seconds));
+    handlers.on(Command.PTYPE, KeyCommands::types);
     handlers.on(Command.TYPE, (args, keys) -> Reply.simple(AnyKey.typeName(keys, args.takeBytes())));
     handlers.on(Command.UNLINK, (args, keys) -> count(args, keys, KeySpace::delete));
+  }
+
+  /** Pika 3.5 lists all types that share the name. Here a key has one. */
+  private static Reply types(Args args, KeySpace keys) {
+    String type = AnyKey.typeName(keys, args.takeBytes());
+    return type.equals("none") ? Reply.array() : Reply.array(Reply.bulk(type));
   }
 
   private static Reply count(Args args, KeySpace keys, BiPredicate<KeySpace, byte[]> each) {

@@ -48,7 +48,7 @@ public final class OneSlotTableCommands {
     }
     return switch (command) {
       case DBSIZE -> Reply.of(keys.keys());
-      case KEYS -> matching(keys, ScanOptions.matching(args.takeBytes()));
+      case KEYS -> matching(keys, ScanOptions.ofKeys(args));
       case SCAN -> scan.run(keys, ScanOptions.query(args));
       case RANDOMKEY -> Reply.bulkOrNil(keys.randomKey(keys.random(random)));
       case FLUSHDB, FLUSHALL -> {

@@ -39,6 +39,11 @@ record WrappedBlockingCommand(Request request, BlockingCommand inner,
   }
 
   @Override
+  public long readyAtMs(KeySpace keySpace) {
+    return inner.readyAtMs(keySpace);
+  }
+
+  @Override
   public Reply nothing() {
     return inner.nothing();
   }

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What consumers do with entries that are pending, of Redis 7.0. The order of checks is Redis'. */
+/** What consumers do with entries that are pending. The order of checks is Redis'. */
 public final class StreamGroupCommands {
   private static final Reply.Err CLAIM_IDLE = Reply.error("ERR Invalid min-idle-time argument for XCLAIM");
   private static final Reply.Err AUTO_CLAIM_IDLE = Reply
@@ -41,6 +41,7 @@ public final class StreamGroupCommands {
     handlers.on(Command.XACK, StreamGroupCommands::acknowledge);
     handlers.on(Command.XAUTOCLAIM, this::autoClaim);
     handlers.on(Command.XCLAIM, this::claim);
+    handlers.on(Command.XNACK, StreamGroupCommands::release);
     handlers.on(Command.XPENDING, this::pending);
   }
 
@@ -60,6 +61,12 @@ public final class StreamGroupCommands {
   private static Reply acknowledge(Args args, KeySpace keys) {
     OpenGroup group = find(keys, args.takeBytes(), args.takeBytes());
     return group == null ? Reply.ZERO : Reply.of(group.acknowledge(StreamCommands.ids(args)));
+  }
+
+  private static Reply release(Args args, KeySpace keys) {
+    OpenGroup group = expect(keys, args.takeBytes(), args.takeBytes());
+    ReleaseOptions options = ReleaseOptions.parse(args);
+    return Reply.of(group.claims().release(options.ids(), options.release()));
   }
 
   private Reply pending(Args args, KeySpace keys) {
@@ -97,7 +104,8 @@ public final class StreamGroupCommands {
   private static Reply pending(StreamPending pending, long nowMs, ReplyItems counted) {
     counted.count(pending.consumer().length);
     return Reply.array(StreamReplies.id(pending.id()), Reply.bulk(pending.consumer()),
-        Reply.of(Math.max(nowMs - pending.deliveredMs(), 0)), Reply.of(pending.deliveries()));
+        Reply.of(pending.released() ? -1 : Math.max(nowMs - pending.deliveredMs(), 0)),
+        Reply.of(pending.deliveries()));
   }
 
   private Reply summary(OpenGroup group) {
@@ -135,7 +143,7 @@ public final class StreamGroupCommands {
     }
     StreamClaim claim = ClaimOptions.parse(option, args, minIdleMs, keys.nowMs());
     ReplyItems items = new ReplyItems(replyBytes);
-    group.claim(consumer, ids, claim, entry -> items.add(claimed(entry, claim.justId(), items)));
+    group.claims().claim(consumer, ids, claim, entry -> items.add(claimed(entry, claim.justId(), items)));
     return items.array();
   }
 
@@ -151,7 +159,7 @@ public final class StreamGroupCommands {
     OpenGroup group = expect(keys, key, name);
     ReplyItems items = new ReplyItems(replyBytes);
     List<Reply> forgotten = new ArrayList<>();
-    StreamId rest = group.claimIdle(consumer, claim,
+    StreamId rest = group.claims().claimIdle(consumer, claim,
         entry -> items.add(claimed(entry, claim.justId(), items)), id -> {
           items.count(StreamReplies.ID_BYTES);
           forgotten.add(StreamReplies.id(id));

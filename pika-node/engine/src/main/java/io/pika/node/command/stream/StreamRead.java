@@ -3,6 +3,7 @@ package io.pika.node.command.stream;
 import io.pika.node.command.reply.ReplyItems;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
+import io.pika.node.type.stream.GroupClaims;
 import io.pika.node.type.stream.OpenGroup;
 import io.pika.node.type.stream.OpenGroup.Delivery;
 import io.pika.node.type.stream.OpenStream;
@@ -35,6 +36,12 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
       "ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead.");
   private static final RefusalException NOACK_OF_XREAD = new RefusalException(
       "ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.");
+  private static final RefusalException CLAIM_OF_XREAD = new RefusalException(
+      "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead.");
+  private static final Reply.Err NO_MIN_IDLE = Reply
+      .error("ERR min-idle-time is not an integer or out of range");
+  private static final RefusalException NEGATIVE_MIN_IDLE = new RefusalException(
+      "ERR min-idle-time must be a positive integer");
   private static final RefusalException NO_GROUP_OPTION = new RefusalException(
       "ERR Missing GROUP option for XREADGROUP");
   private static final RefusalException LAST_OF_GROUP = new RefusalException(
@@ -53,8 +60,12 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
   /** A stream and behind which id to read it. */
   record Start(byte[] key, StreamId after) {}
 
-  /** A consumer of a group. */
-  record Reader(byte[] group, byte[] consumer, Delivery delivery) {}
+  /**
+   * A consumer of a group.
+   *
+   * @param minIdleMs of the pending entries that it claims before it reads new ones; null: it claims none
+   */
+  record Reader(byte[] group, byte[] consumer, Delivery delivery, @Nullable Long minIdleMs) {}
 
   /** The commands that read. */
   enum Kind {
@@ -68,12 +79,15 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
     Delivery delivery = Delivery.ACKNOWLEDGED;
     long count = 0;
     Long blockMs = null;
+    Long minIdleMs = null;
     while (true) {
       boolean hasValue = args.remaining() > 1;
       if (hasValue && args.takeIf("BLOCK")) {
         blockMs = timeout(args);
       } else if (hasValue && args.takeIf("COUNT")) {
         count = Math.max(args.takeLong(), 0);
+      } else if (hasValue && args.takeIf("CLAIM")) {
+        minIdleMs = minIdle(ofGroup(args, grouped, CLAIM_OF_XREAD), keys);
       } else if (hasValue && args.takeIf("STREAMS")) {
         break;
       } else if (args.remaining() > 2 && args.takeIf("GROUP")) {
@@ -91,7 +105,9 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
     if (grouped && group == null) {
       throw NO_GROUP_OPTION;
     }
-    Reader reader = group == null || consumer == null ? null : new Reader(group, consumer, delivery);
+    Reader reader = group == null || consumer == null
+        ? null
+        : new Reader(group, consumer, delivery, minIdleMs);
     return new StreamRead(starts(args, reader, keys), reader, count, blockMs);
   }
 
@@ -116,6 +132,15 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
       throw NEGATIVE_TIMEOUT;
     }
     return timeoutMs;
+  }
+
+  private static long minIdle(Args args, KeySpace keys) {
+    GroupClaims.requireIndexLevel(keys.featureLevel());
+    long minIdleMs = args.takeLong(NO_MIN_IDLE);
+    if (minIdleMs < 0) {
+      throw NEGATIVE_MIN_IDLE;
+    }
+    return minIdleMs;
   }
 
   private static List<Start> starts(Args args, @Nullable Reader reader, KeySpace keys) {
@@ -173,19 +198,25 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
     return word.length > 0 && word[0] == sign && (word.length == 1 || word[1] == 0);
   }
 
-  /** What is there; null: nothing, and nothing has changed. @param replyBytes see {@code Limits.replyBytes} */
+  /** What is there; null: nothing, and nothing has changed but the index that CLAIM needs. @param replyBytes see {@code Limits.replyBytes} */
   @Nullable
   Reply serve(KeySpace keys, long replyBytes) {
     ReplyItems items = new ReplyItems(replyBytes);
     ReplyItems delivered = new ReplyItems(Long.MAX_VALUE);
+    Reader by = reader;
     for (Start start : starts) {
       OpenStream stream = OpenStream.find(keys, start.key);
       if (stream == null) {
         continue;
       }
-      List<Reply> entries = reader != null && start.after.equals(StreamId.MAX)
-          ? readNew(group(stream, start.key, reader), reader, delivered, replyBytes / 2)
-          : read(stream, start, items);
+      List<Reply> entries;
+      if (by != null && start.after.equals(StreamId.MAX)) {
+        entries = readNew(group(stream, start.key, by), by, delivered, replyBytes / 2);
+      } else {
+        entries = read(stream, start, items);
+        // As in Redis, reading a history also turns CLAIM off for the streams that follow.
+        by = by == null ? null : new Reader(by.group, by.consumer, by.delivery, null);
+      }
       if (entries != null) {
         items.add(start.key);
         items.add(Reply.array(entries));
@@ -203,7 +234,17 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
     if (reader != null && !start.after.equals(StreamId.MAX)) {
       return true;
     }
-    return stream.hasAfter(reader == null ? start.after : group(stream, start.key, reader).lastId());
+    return stream.hasAfter(reader == null ? start.after : group(stream, start.key, reader).lastId())
+        || claimableAtMs(keys, start) <= keys.nowMs();
+  }
+
+  /** See {@link GroupClaims#claimableAtMs}. */
+  long claimableAtMs(KeySpace keys, Start start) {
+    if (reader == null || reader.minIdleMs == null) {
+      return GroupClaims.NEVER;
+    }
+    return group(OpenStream.find(keys, start.key), start.key, reader).claims()
+        .claimableAtMs(reader.minIdleMs);
   }
 
   /** Fails if one of these streams, or the group that reads it, has gone during the wait. Redis 7.4 answers as to a new command. */
@@ -234,11 +275,21 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
    */
   private @Nullable List<Reply> readNew(OpenGroup group, Reader by, ReplyItems counted, long enoughBytes) {
     List<Reply> entries = new ArrayList<>();
-    boolean any = counted.bytes() < enoughBytes && group.readNew(by.consumer, count, by.delivery, entry -> {
-      entries.add(StreamReplies.entry(entry, counted));
-      return counted.bytes() < enoughBytes;
-    });
-    return any ? entries : null;
+    if (by.minIdleMs != null && counted.bytes() < enoughBytes) {
+      group.claims().claimOldest(by.consumer, by.minIdleMs, count, (entry, idleMs, deliveries) -> {
+        entries.add(StreamReplies.claimed(entry, idleMs, deliveries, counted));
+        return counted.bytes() < enoughBytes;
+      });
+    }
+    if (counted.bytes() < enoughBytes && (count == 0 || entries.size() < count)) {
+      group.readNew(by.consumer, count == 0 ? 0 : count - entries.size(), by.delivery, entry -> {
+        entries.add(by.minIdleMs == null
+            ? StreamReplies.entry(entry, counted)
+            : StreamReplies.claimed(entry, 0, 0, counted));
+        return counted.bytes() < enoughBytes;
+      });
+    }
+    return entries.isEmpty() ? null : entries;
   }
 
   /** Null: the stream has nothing to say. What is pending is said even if it is nothing. */

@@ -30,15 +30,25 @@ final class StreamReplies {
   /** An id and its fields; nil for the fields of an entry that is not there any more. Counted, not added. */
   static Reply entry(StreamEntry entry, ReplyItems counted) {
     counted.count(ID_BYTES);
+    return Reply.array(id(entry.id()), fields(entry, counted));
+  }
+
+  private static Reply fields(StreamEntry entry, ReplyItems counted) {
     if (entry.fields() == null) {
-      return Reply.array(id(entry.id()), Reply.NULL_ARRAY);
+      return Reply.NULL_ARRAY;
     }
     List<Reply> fields = new ArrayList<>(entry.fields().size());
     for (byte[] field : entry.fields()) {
       counted.count(field.length);
       fields.add(Reply.bulk(field));
     }
-    return Reply.array(id(entry.id()), Reply.array(fields));
+    return Reply.array(fields);
+  }
+
+  /** An entry as XREADGROUP CLAIM returns it. A new one has 0 for both numbers. */
+  static Reply claimed(StreamEntry entry, long idleMs, long deliveries, ReplyItems counted) {
+    counted.count(2 * ID_BYTES);
+    return Reply.array(id(entry.id()), fields(entry, counted), Reply.of(idleMs), Reply.of(deliveries));
   }
 
   /** "No such key 'k' or consumer group 'g'", perhaps with more behind it. */

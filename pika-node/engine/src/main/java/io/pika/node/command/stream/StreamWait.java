@@ -40,6 +40,15 @@ record StreamWait(StreamRead read, long replyBytes) implements BlockingCommand {
   }
 
   @Override
+  public long readyAtMs(KeySpace keySpace) {
+    long atMs = NEVER;
+    for (StreamRead.Start start : read.starts()) {
+      atMs = Math.min(atMs, read.claimableAtMs(keySpace, start));
+    }
+    return atMs;
+  }
+
+  @Override
   public @Nullable Reply gone() {
     return read.reader() == null ? null : StreamRead.STREAM_GONE.reply();
   }

@@ -1,5 +1,6 @@
 package io.pika.node.command.string;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.node.command.args.ExpireTime;
 import io.pika.node.command.args.RawArguments;
 import io.pika.node.type.Expiry;
@@ -16,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param get the old value is the reply
  * @param condition null: none. MSETEX has the same options without this and GET
+ * @param expected the value after Pika's {@code VX}, which excludes the other conditions and GET; null: none
  */
-record SetOptions(Presence presence, Expiry expiry, boolean get, @Nullable ValueCondition condition) {
+record SetOptions(Presence presence, Expiry expiry, boolean get, @Nullable ValueCondition condition,
+    @Nullable Bytes expected) {
 
   static SetOptions parse(Args args, long nowMs) {
     boolean single = args.request().command() != Command.MSETEX;
@@ -27,6 +30,7 @@ record SetOptions(Presence presence, Expiry expiry, boolean get, @Nullable Value
     boolean keep = false;
     ExpireTime time = null;
     byte[] number = null;
+    Bytes expected = null;
     while (args.hasNext()) {
       ExpireTime next;
       if (presence != Presence.PRESENT && args.takeIf("NX")) {
@@ -35,6 +39,8 @@ record SetOptions(Presence presence, Expiry expiry, boolean get, @Nullable Value
         presence = Presence.PRESENT;
       } else if (single && args.takeIf("GET")) {
         get = true;
+      } else if (single && args.takeIf("VX")) {
+        expected = Bytes.of(args.takeBytes());
       } else if (time == null && args.takeIf("KEEPTTL")) {
         keep = true;
       } else if (!keep && (next = ExpireTime.take(args)) != null && (time == null || time == next)) {
@@ -51,8 +57,16 @@ record SetOptions(Presence presence, Expiry expiry, boolean get, @Nullable Value
     if (condition != null && presence != Presence.ANY) {
       throw new RefusalException(Reply.SYNTAX_ERROR);
     }
+    if (expected != null && (condition != null || presence != Presence.ANY || get)) {
+      throw new RefusalException(Reply.SYNTAX_ERROR);
+    }
+    // Pika reads a time to live of 0 or less as none.
+    if (expected != null && (time == ExpireTime.EX || time == ExpireTime.PX) && number != null
+        && RawArguments.number(number) <= 0) {
+      time = null;
+    }
     return new SetOptions(presence, expiry(time, number, keep, single ? "set" : "msetex", nowMs), get,
-        condition);
+        condition, expected);
   }
 
   /** The number is looked at when all options have been read: a syntax error comes first. */

@@ -1,5 +1,6 @@
 package io.pika.node.command.string;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.node.command.args.ExpireTime;
 import io.pika.node.command.args.RawArguments;
 import io.pika.node.command.registry.HandlerRegistry;
@@ -55,6 +56,7 @@ public final class StringCommands {
     handlers.on(Command.INCR, (args, keys) -> add(args.takeBytes(), 1, keys));
     handlers.on(Command.INCRBY, (args, keys) -> add(args.takeBytes(), args.takeLong(), keys));
     handlers.on(Command.INCRBYFLOAT, this::incrByFloat);
+    handlers.on(Command.INCREX, BoundedIncrementCommand::run);
     handlers.on(Command.LCS, this::lcs);
     handlers.on(Command.MGET, this::mGet);
     handlers.on(Command.MSET, this::mSet);
@@ -78,6 +80,10 @@ public final class StringCommands {
       return Reply.OK;
     }
     SetOptions options = SetOptions.parse(args, keys.nowMs());
+    Bytes expected = options.expected();
+    if (expected != null) {
+      return Reply.of(strings.setIfEqual(keys, key, expected, value, options.expiry()));
+    }
     Reply old = options.get() ? Reply.bulkOrNil(strings.get(keys, key)) : null;
     ValueCondition condition = options.condition();
     boolean written = (condition == null || condition.isMet(strings.get(keys, key)))

@@ -52,6 +52,21 @@ final class BlockedClientService {
     }
   }
 
+  /** Serves the requests of a slot that {@link WaiterTimers} reports. Does not block. */
+  void serveDue(BlockedClients.Place place, List<BlockedClients.Waiter> due) {
+    long epoch = due.stream().mapToLong(waiter -> waiter.task.epoch()).max().orElseThrow();
+    executor.workers().again(place.table(), () -> {
+      int stripe = store.locks().stripe(place.table(), place.slot());
+      store.locks().lock(stripe);
+      try {
+        clients.markDue(place, due);
+        afterOwnBatch(place.table(), place.slot(), epoch);
+      } finally {
+        store.locks().unlock(stripe);
+      }
+    });
+  }
+
   private void serve(BlockedClients.Place place, long epoch) {
     int stripe = store.locks().stripe(place.table(), place.slot());
     try {

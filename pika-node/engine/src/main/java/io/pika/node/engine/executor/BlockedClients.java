@@ -58,11 +58,13 @@ final class BlockedClients {
   private final BlockedClientQuota shares = new BlockedClientQuota(MOST, MOST_BYTES);
   private final AtomicLong numbers = new AtomicLong();
   private final ReplyLog replyLog;
+  private final WaiterTimers timers;
 
   record Place(int table, int slot) {}
 
-  BlockedClients(ReplyLog replyLog) {
+  BlockedClients(ReplyLog replyLog, WaiterTimers timers) {
     this.replyLog = replyLog;
+    this.timers = timers;
   }
 
   /**
@@ -200,7 +202,7 @@ final class BlockedClients {
     private @Nullable CacheMissException miss;
 
     /** A task whose command found nothing. */
-    Reply park(SlotTask task, Block park, BlockingCommand waiting, Batch batch) {
+    Reply park(SlotTask task, Block park, BlockingCommand waiting, long readyAtMs, Batch batch) {
       Waiter waiter = new Waiter(numbers.incrementAndGet(), task, park, waiting);
       if (!shares.enter(task.table(), waiter.bytes())) {
         return FULL;
@@ -210,6 +212,7 @@ final class BlockedClients {
       batch.listen(own);
       own.add(waiter);
       parked.add(waiter);
+      timers.set(waiter, readyAtMs);
       return PARKED;
     }
 
@@ -316,6 +319,9 @@ final class BlockedClients {
         Reply gone = fits ? null : waiter.waiting.gone();
         Reply found = fits || gone != null ? waiter.waiting.attempt(keys, List.of(key)) : null;
         Reply reply = found == null ? gone : found;
+        if (reply == null) {
+          timers.set(waiter, waiter.waiting.readyAtMs(keys));
+        }
         RequestRun tagged = replyLog.begin(waiter.task, batch);
         if (reply != null && tagged != null) {
           tagged.store(reply);
@@ -383,6 +389,14 @@ final class BlockedClients {
     return !isOnItsWay;
   }
 
+  /** Treats the keys of requests whose time has come as written. Under the slot's lock. */
+  void markDue(Place place, List<Waiter> due) {
+    Places own = places.get(place);
+    if (own != null) {
+      due.forEach(waiter -> waiter.waiting.keys().forEach(own::written));
+    }
+  }
+
   /** A batch that was to go on with those who wait in a slot begins, or does not come. Under the slot's lock. */
   void goesOnNow(Place place) {
     Places own = places.get(place);
@@ -407,6 +421,7 @@ final class BlockedClients {
       return;
     }
     own.remove(waiter);
+    timers.set(waiter, BlockingCommand.NEVER);
     shares.leave(place.table, waiter.bytes());
   }
 

@@ -457,11 +457,12 @@ final class Execution {
         if (found != null) {
           yield found;
         }
+        long readyAtMs = waiting.readyAtMs(keys);
         if (refusal != null || task.isReplay()) {
           // A client may wait while writes are refused. XREADGROUP then leaves no trace of its consumer.
           batch.takeBack(before);
         }
-        yield task.isReplay() ? Reply.NULL_ARRAY : turn.park(task, park, waiting, batch);
+        yield task.isReplay() ? Reply.NULL_ARRAY : turn.park(task, park, waiting, readyAtMs, batch);
       }
       case Unblock unpark -> {
         turn.unpark(task, unpark.ticket());

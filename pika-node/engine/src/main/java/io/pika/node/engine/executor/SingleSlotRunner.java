@@ -278,7 +278,9 @@ public final class SingleSlotRunner {
       // A stream that expires loses its groups and its last id without a write.
       boolean expires = waiting.keys().stream().map(keys::find)
           .anyMatch(entry -> entry != null && entry.expireAtMs() != 0);
-      return expires ? null : waiting.exact(park.request());
+      return expires || waiting.readyAtMs(keys) != BlockingCommand.NEVER
+          ? null
+          : waiting.exact(park.request());
     } catch (RefusalException | TooMuchWorkException | TableGoneException | StoreException unknown) {
       return null;
     } finally {

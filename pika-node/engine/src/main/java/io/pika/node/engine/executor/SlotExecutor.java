@@ -85,7 +85,7 @@ public final class SlotExecutor {
   private volatile @Nullable TenantMemory memory;
   private volatile BooleanSupplier shared = () -> false;
   private final ReplyLog replies = new ReplyLog();
-  private final BlockedClients parking = new BlockedClients(replies);
+  private final BlockedClients parking;
   private final HotKeys hotKeys = new HotKeys(System::nanoTime,
       bound -> ThreadLocalRandom.current().nextInt(bound));
 
@@ -109,6 +109,7 @@ public final class SlotExecutor {
     this.answers = new DelayedReplies(store, leadership, followers);
     this.locks = new SlotLocks(store, leadership);
     this.lockWaits = new LockWaits(this, locks);
+    this.parking = new BlockedClients(replies, new WaiterTimers(store::nowMs, this::serveDue));
     this.execution = new Execution(store, leadership, followers, parking, replies, locks, room);
     this.longCommands = new LongCommands(this, execution, retries, lockWaits);
     this.blocked = new BlockedClientService(this, parking, execution, lockWaits);
@@ -491,6 +492,10 @@ public final class SlotExecutor {
       throw new IllegalStateException("a task was neither executed nor refused");
     }
     task.reply().refused(why);
+  }
+
+  private void serveDue(BlockedClients.Place place, List<BlockedClients.Waiter> due) {
+    blocked.serveDue(place, due);
   }
 
   /** Sends those away who wait where this node does not lead any more. To be called when leadership has changed. */

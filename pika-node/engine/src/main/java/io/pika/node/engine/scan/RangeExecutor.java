@@ -213,28 +213,32 @@ public final class RangeExecutor {
     return next[0];
   }
 
-  /** Deletes the live keys that the filter accepts, page by page; replies with their count, or {@link PartlyDone}. */
-  public void delete(RangeTask task, KeyFilter filter) {
+  /** Deletes up to {@code limit} live keys that the filter accepts, page by page; replies with their count, or {@link PartlyDone}. */
+  public void delete(RangeTask task, KeyFilter filter, long limit) {
+    long[] left = {limit};
     change(task, Reply::of, (slot, deleted) -> {
       byte[] after = null;
-      do {
+      for (boolean more = left[0] > 0; more; more = left[0] > 0 && after != null) {
         requireWrites();
-        ScanPage page = deletePage(task, slot, after, filter);
+        ScanPage page = deletePage(task, slot, after, filter, left[0]);
         deleted.accept(page.keys().size());
+        left[0] -= page.keys().size();
         after = page.last();
-      } while (after != null);
+      }
     });
   }
 
-  private ScanPage deletePage(RangeTask task, int slot, byte @Nullable [] after, KeyFilter filter) {
+  private ScanPage deletePage(RangeTask task, int slot, byte @Nullable [] after, KeyFilter filter,
+      long limit) {
     return executor.oneSlot().run(task.table(), slot, task.epoch(), Deletes.of((batch, keys) -> {
       ScanPage page = keys.scan(after, filter,
           new InternalKeys(batch, task.table(), slot).deletesPerRecord(PAGE_KEYS));
-      CacheMissException.forEach(page.keys(), key -> {
+      List<byte[]> chosen = page.keys().stream().limit(limit).toList();
+      CacheMissException.forEach(chosen, key -> {
         keys.delete(key);
         keys.announce('g', "del", key);
       });
-      return page;
+      return new ScanPage(chosen, page.last(), page.looked());
     }));
   }
 

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * one of its keys was written, under the slot's lock, and keeps nothing between two times.
  */
 public interface BlockingCommand {
+  /** {@link #readyAtMs} of a command that only a write can serve. */
+  long NEVER = Long.MAX_VALUE;
+
   /** In the order in which they are looked at. */
   List<byte[]> keys();
 
@@ -25,6 +28,11 @@ public interface BlockingCommand {
   /** Whether {@link #attempt} on all its keys would answer or fail. Changes nothing. */
   default boolean isReady(KeySpace keySpace) {
     return keys().stream().anyMatch(key -> keySpace.find(key) != null);
+  }
+
+  /** After an attempt that found nothing: the Unix time in milliseconds at which another may succeed without a write. Changes nothing. */
+  default long readyAtMs(KeySpace keySpace) {
+    return NEVER;
   }
 
   /** What is answered when one of its keys is there no more, or is of another type, unless {@link #attempt} then fails; null: it waits on. */

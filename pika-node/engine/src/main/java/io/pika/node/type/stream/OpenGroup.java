@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A group of consumers that read a stream together, opened by one command: each entry goes to one of them and is
  * pending until it is acknowledged. Counts are kept, so that nothing is walked but what is asked for.
  *
- * <pre>| number u64 | lastId | entriesRead i64 | pending u64 | firstPending | consumers u64 | lastConsumer u64 |</pre>
+ * <pre>| number u64 | lastId | entriesRead i64 | pending u64 | firstPending | consumers u64 | lastConsumer u64 | {@link DeliveryIndex}, if any |</pre>
  *
  * <p>Each public method that changes something writes the group before it returns.
  */
@@ -25,12 +25,9 @@ public final class OpenGroup {
   /** {@link #entriesRead} where it is not known. */
   public static final long UNKNOWN = -1;
 
-  /** Numbers of consumers begin at 1. */
-  private static final long NOBODY = 0;
-  private static final int VALUE_BYTES = 2 * StreamId.BYTES + 5 * Long.BYTES;
+  /** Without an index. */
+  static final int VALUE_BYTES = 2 * StreamId.BYTES + 5 * Long.BYTES;
   private static final byte[] NO_VALUE = {};
-  /** XAUTOCLAIM looks at so many times more entries than it takes. */
-  private static final int ATTEMPTS = 10;
   /** A consumer that polls an empty stream would otherwise log a record with every read. */
   private static final long SEEN_RESOLUTION_MS = 100;
 
@@ -45,6 +42,7 @@ public final class OpenGroup {
   private long lastConsumer;
   private final SortedMap<Long, OpenConsumer> open = new TreeMap<>();
   private @Nullable OpenConsumer reader;
+  private @Nullable DeliveryIndex index;
 
   private OpenGroup(OpenStream stream, byte[] name, byte[] value) {
     this.stream = stream;
@@ -57,6 +55,7 @@ public final class OpenGroup {
     this.first = new FirstPending(StreamId.read(in));
     this.consumers = in.getLong();
     this.lastConsumer = in.getLong();
+    this.index = in.hasRemaining() ? DeliveryIndex.read(stream.elements(), number, in) : null;
   }
 
   /** The group of that name; null: there is none. */
@@ -129,6 +128,7 @@ public final class OpenGroup {
     lastId = id;
     entriesRead = read;
     save();
+    wakeClaimers();
   }
 
   /** Deletes the group with all that belongs to it. */
@@ -174,8 +174,11 @@ public final class OpenGroup {
     StreamNames.Range range = pendingOf(found, StreamId.ZERO);
     if (found.pending() == pending) {
       stream.deleteAll(pendingFrom(StreamId.ZERO));
+      if (index != null) {
+        stream.deleteAll(index.takeDelivered());
+      }
     } else {
-      new PendingDeletes(elements(), number).deleteFromGroup(range);
+      new PendingDeletes(elements(), number).deleteFromGroup(range, this::unindex);
     }
     first.removed(found.first().id());
     stream.deleteAll(range);
@@ -202,7 +205,7 @@ public final class OpenGroup {
 
   /** Adds a pending entry that was dumped; whose it is comes later. */
   void restorePending(StreamId id, long deliveredMs, long deliveries) {
-    put(id, new Pending(NOBODY, deliveredMs, deliveries));
+    put(id, new Pending(Pending.NOBODY, deliveredMs, deliveries));
     pending++;
     first.added(id);
   }
@@ -227,11 +230,21 @@ public final class OpenGroup {
   boolean restoreOwned(StreamId id) {
     OpenConsumer owner = reader;
     Pending found = pending(id);
-    if (owner == null || found == null || found.consumer() != NOBODY) {
+    if (owner == null || found == null || !found.isReleased()) {
       return false;
     }
     put(id, new Pending(owner.number, found.deliveredMs(), found.deliveries()));
     give(id, owner);
+    return true;
+  }
+
+  /** Releases a pending entry that was dumped; false: it is not pending, has a consumer, or was released before. */
+  boolean restoreReleased(StreamId id) {
+    Pending found = pending(id);
+    if (found == null || !found.isReleased() || found.sequence() != 0) {
+      return false;
+    }
+    put(id, startIndex().add(id, Pending.released(found.deliveries())));
     return true;
   }
 
@@ -249,7 +262,7 @@ public final class OpenGroup {
     for (StreamId id : ids) {
       Pending found = pending(id);
       if (found != null) {
-        release(id, found);
+        forget(id, found);
         acknowledged++;
       }
     }
@@ -266,7 +279,10 @@ public final class OpenGroup {
     found.forEach((id, entry) -> {
       deletes.add(id, entry.consumer());
       first.removed(id);
-      consumer(entry.consumer()).remove(id);
+      unindex(id, entry);
+      if (!entry.isReleased()) {
+        consumer(entry.consumer()).remove(id);
+      }
     });
     deletes.flush();
     pending -= found.size();
@@ -340,7 +356,7 @@ public final class OpenGroup {
         StreamEntry entry = stream.entry(id);
         Pending before = entry == null ? null : pending(id);
         if (entry != null && before != null) {
-          put(id, new Pending(receiver.number, stream.nowMs(), before.deliveries() + 1));
+          put(id, reindex(id, before.redelivered(receiver.number, stream.nowMs()), before));
         }
         each.accept(entry == null ? new StreamEntry(id, null) : entry);
       }
@@ -365,9 +381,9 @@ public final class OpenGroup {
       while (left > 0 && walk.next()) {
         StreamId id = StreamNames.idOf(walk.name());
         Pending found = only == null ? Pending.decode(walk.value()) : pending(id);
-        if (found != null && isIdle(found, query.minIdleMs())) {
-          each.accept(new StreamPending(id, consumer(found.consumer()).name, found.deliveredMs(),
-              found.deliveries()));
+        if (found != null && (found.isReleased() || found.isIdle(query.minIdleMs(), stream.nowMs()))) {
+          each.accept(new StreamPending(id, found.isReleased() ? NO_VALUE : consumer(found.consumer()).name,
+              found.deliveredMs(), found.deliveries(), found.isReleased()));
           left--;
         }
       }
@@ -385,110 +401,88 @@ public final class OpenGroup {
     }
   }
 
-  /** Takes entries over for a consumer. What is pending and not in the stream any more is forgotten. */
-  public void claim(byte[] consumer, List<StreamId> ids, StreamClaim claim, Consumer<StreamEntry> each) {
-    lastId = claim.lastId().isAfter(lastId) ? claim.lastId() : lastId;
-    noteClaim(consumer);
-    for (StreamId id : ids) {
-      StreamEntry entry = stream.entry(id);
-      Pending before = pending(id);
-      if (entry == null && claim.keepRef()) {
-        entry = new StreamEntry(id, null);
-      }
-      if (entry == null) {
-        if (before != null) {
-          release(id, before);
-        }
-      } else if (before == null ? claim.force() : isIdle(before, claim.minIdleMs())) {
-        long deliveries = claim.deliveries(before == null ? 1 : before.deliveries());
-        assign(id, new Pending(seen(consumer).number, claim.deliveredMs(stream.nowMs()), deliveries), before);
-        each.accept(entry);
-      }
-    }
-    save();
+  /** The commands that move pending entries between consumers. */
+  public GroupClaims claims() {
+    return new GroupClaims(stream, this);
   }
 
-  /**
-   * Takes idle entries over for a consumer, from an id on.
-   *
-   * @param forgotten what was pending and is not in the stream any more
-   * @return from where to go on; 0-0: that was the end
-   */
-  public StreamId claimIdle(byte[] consumer, AutoClaim claim, Consumer<StreamEntry> each,
-      Consumer<StreamId> forgotten) {
-    noteClaim(consumer);
-    StreamId rest = StreamId.ZERO;
-    StreamNames.Range range = pendingFrom(claim.from());
-    try (ElementWalk walk = elements().walk(range.from(), range.to())) {
-      long left = claim.count();
-      long attempts = claim.count() * ATTEMPTS;
-      while (walk.next()) {
-        StreamId id = StreamNames.idOf(walk.name());
-        if (left == 0 || attempts == 0) {
-          rest = id;
-          break;
-        }
-        attempts--;
-        left -= claimIdle(id, Pending.decode(walk.value()), consumer, claim, each, forgotten) ? 1 : 0;
-      }
-    }
-    save();
-    return rest;
+  /** Null until the group's first XNACK or XREADGROUP CLAIM. */
+  @Nullable
+  DeliveryIndex index() {
+    return index;
   }
 
-  /** Whether the entry counts as one of the reply. */
-  private boolean claimIdle(StreamId id, Pending before, byte[] consumer, AutoClaim claim,
-      Consumer<StreamEntry> each, Consumer<StreamId> forgotten) {
-    StreamEntry entry = stream.entry(id);
-    if (entry == null) {
-      release(id, before);
-      forgotten.accept(id);
-      return true;
+  /** Starts the index if there is none. The caller has checked the feature level, and saves the group. */
+  DeliveryIndex startIndex() {
+    if (index == null) {
+      index = new DeliveryIndex(elements(), number, pending == 0 ? null : first.id());
     }
-    if (!isIdle(before, claim.minIdleMs())) {
-      return false;
-    }
-    long deliveries = before.deliveries() + (claim.justId() ? 0 : 1);
-    assign(id, new Pending(seen(consumer).number, stream.nowMs(), deliveries), before);
-    each.accept(entry);
-    return true;
+    return index;
   }
 
-  /** Redis 7.0 makes a consumer only when it gets an entry. */
-  private void noteClaim(byte[] consumer) {
-    if (stream.rules() == StreamRules.REDIS_7_4) {
-      seen(consumer);
-    }
+  /** The pending entries from an id on. Close it. */
+  ElementWalk walkPending(StreamId from) {
+    StreamNames.Range range = pendingFrom(from);
+    return elements().walk(range.from(), range.to());
   }
 
-  private boolean isIdle(Pending before, long minIdleMs) {
-    return minIdleMs == 0 || stream.nowMs() - before.deliveredMs() >= minIdleMs;
+  void advanceTo(StreamId id) {
+    lastId = id.isAfter(lastId) ? id : lastId;
+  }
+
+  /** After a change that may give a blocked XREADGROUP CLAIM an entry, or an earlier time to look for one. */
+  void wakeClaimers() {
+    if (index != null) {
+      stream.wakeReaders();
+    }
   }
 
   public boolean isPending(StreamId id) {
     return pending > 0 && pending(id) != null;
   }
 
-  private @Nullable Pending pending(StreamId id) {
+  @Nullable
+  Pending pending(StreamId id) {
     byte[] found = elements().get(StreamNames.pending(number, id));
     return found == null ? null : Pending.decode(found);
   }
 
-  /** Makes an entry pending, or another consumer's. */
-  private void assign(StreamId id, Pending after, @Nullable Pending before) {
-    consumer(after.consumer()).active(stream.nowMs());
+  /** Makes an entry pending, another consumer's, or nobody's. */
+  void assign(StreamId id, Pending after, @Nullable Pending before) {
     if (before == null) {
       pending++;
       first.added(id);
-      elements().add(StreamNames.pending(number, id), after.encode());
-      give(id, consumer(after.consumer()));
-      return;
+      elements().add(StreamNames.pending(number, id), reindex(id, after, null).encode());
+    } else {
+      put(id, reindex(id, after, before));
     }
-    if (before.consumer() != after.consumer()) {
+    boolean moves = before == null || before.consumer() != after.consumer();
+    if (moves && before != null) {
       take(id, before.consumer());
-      give(id, consumer(after.consumer()));
     }
-    put(id, after);
+    if (!after.isReleased()) {
+      OpenConsumer owner = consumer(after.consumer());
+      owner.active(stream.nowMs());
+      if (moves) {
+        give(id, owner);
+      }
+    }
+  }
+
+  /** Returns the entry as it must be stored. */
+  private Pending reindex(StreamId id, Pending after, @Nullable Pending before) {
+    unindex(id, before);
+    return index == null ? after : index.add(id, after);
+  }
+
+  private void unindex(StreamId id) {
+    unindex(id, index == null ? null : pending(id));
+  }
+
+  private void unindex(StreamId id, @Nullable Pending entry) {
+    if (index != null && entry != null) {
+      index.remove(id, entry);
+    }
   }
 
   private void give(StreamId id, OpenConsumer to) {
@@ -497,18 +491,21 @@ public final class OpenGroup {
   }
 
   private void take(StreamId id, long from) {
-    elements().delete(StreamNames.pendingOf(number, from, id));
-    consumer(from).remove(id);
+    if (from != Pending.NOBODY) {
+      elements().delete(StreamNames.pendingOf(number, from, id));
+      consumer(from).remove(id);
+    }
   }
 
   private void put(StreamId id, Pending after) {
     elements().put(StreamNames.pending(number, id), after.encode());
   }
 
-  private void release(StreamId id, Pending before) {
+  void forget(StreamId id, Pending before) {
     elements().delete(StreamNames.pending(number, id));
     pending--;
     first.removed(id);
+    unindex(id, before);
     take(id, before.consumer());
   }
 
@@ -524,7 +521,7 @@ public final class OpenGroup {
   }
 
   /** The consumer that reads or claims now, made if need be. A command has only one. */
-  private OpenConsumer seen(byte[] consumer) {
+  OpenConsumer seen(byte[] consumer) {
     if (reader == null) {
       OpenConsumer found = find(consumer);
       if (found == null) {
@@ -571,13 +568,17 @@ public final class OpenGroup {
     return stream.elements();
   }
 
-  private void save() {
+  void save() {
     first.find(elements(), pendingFrom(StreamId.ZERO), pending);
-    ByteBuffer value = ByteBuffer.allocate(VALUE_BYTES).putLong(number);
+    ByteBuffer value = ByteBuffer.allocate(VALUE_BYTES + (index == null ? 0 : DeliveryIndex.BYTES))
+        .putLong(number);
     lastId.write(value);
     value.putLong(entriesRead).putLong(pending);
     first.id().write(value);
     value.putLong(consumers).putLong(lastConsumer);
+    if (index != null) {
+      index.write(value);
+    }
     elements().put(StreamNames.group(name), value.array());
     for (OpenConsumer consumer : open.values()) {
       if (consumer.hasChanged()) {

@@ -494,6 +494,11 @@ public final class OpenStream {
     return lastGroup;
   }
 
+  /** Writes the head unchanged, because only that makes blocked readers look at the stream again. */
+  void wakeReaders() {
+    save();
+  }
+
   void removeGroup() {
     groups--;
     save();

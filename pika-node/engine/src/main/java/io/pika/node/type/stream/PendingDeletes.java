@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Deletes many entries from the pending lists of a consumer group, through {@link BulkDelete}. The caller updates the counts. */
 final class PendingDeletes {
@@ -28,8 +29,10 @@ final class PendingDeletes {
    */
   void add(StreamId id, long consumer) {
     ofGroup.add(StreamNames.pending(group, id));
-    byConsumer.computeIfAbsent(consumer, _ -> new BulkDelete(elements))
-        .add(StreamNames.pendingOf(group, consumer, id));
+    if (consumer != Pending.NOBODY) {
+      byConsumer.computeIfAbsent(consumer, _ -> new BulkDelete(elements))
+          .add(StreamNames.pendingOf(group, consumer, id));
+    }
   }
 
   void flush() {
@@ -37,11 +40,15 @@ final class PendingDeletes {
     byConsumer.values().forEach(BulkDelete::flush);
   }
 
-  /** Deletes from the group's list every entry that is in a consumer's list. */
-  void deleteFromGroup(StreamNames.Range consumerList) {
+  /** Deletes from the group's list every entry that is in a consumer's list, and tells of each beforehand. */
+  void deleteFromGroup(StreamNames.Range consumerList, Consumer<StreamId> deleting) {
     List<byte[]> page = page(consumerList.from(), consumerList.to());
     while (!page.isEmpty()) {
-      page.forEach(name -> ofGroup.add(StreamNames.pending(group, StreamNames.idOf(name))));
+      for (byte[] name : page) {
+        StreamId id = StreamNames.idOf(name);
+        deleting.accept(id);
+        ofGroup.add(StreamNames.pending(group, id));
+      }
       page = page(StreamNames.after(page.getLast()), consumerList.to());
     }
     ofGroup.flush();

@@ -25,6 +25,6 @@ public record StreamClaim(long minIdleMs, @Nullable Long deliveredMs, @Nullable 
     if (deliveries != null) {
       return deliveries;
     }
-    return justId ? before : before + 1;
+    return justId ? before : Pending.incremented(before);
   }
 }

@@ -2,6 +2,7 @@ package io.pika.node.type.stream;
 
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.Refusals;
+import io.pika.proxy.rdb.Items;
 import io.pika.proxy.rdb.RdbReader;
 import io.pika.proxy.rdb.RdbType;
 import io.pika.proxy.rdb.RdbWriter;
@@ -27,9 +28,23 @@ public final class StreamDumps {
     OpenStream stream = Objects.requireNonNull(OpenStream.find(keys, key));
     Facts facts = new Facts(stream.length(), id(stream.lastId()), id(stream.firstId()),
         id(stream.maxDeletedId()), stream.entriesAdded());
-    StreamWriter.write(out,
-        to -> stream.range(StreamId.ZERO, StreamId.MAX, 0, entry -> to.accept(written(entry))),
-        facts, stream.groups(), to -> OpenGroup.each(stream, group -> to.accept(written(group))), bytesMax);
+    Items<Entry> entries = to -> stream.range(StreamId.ZERO, StreamId.MAX, 0,
+        entry -> to.accept(written(entry)));
+    Items<WrittenGroup> groups = to -> OpenGroup.each(stream, group -> to.accept(written(group)));
+    if (hasReleased(stream)) {
+      StreamWriter.writeWithReleased(out, entries, facts, stream.groups(), groups, bytesMax);
+    } else {
+      StreamWriter.write(out, entries, facts, stream.groups(), groups, bytesMax);
+    }
+  }
+
+  private static boolean hasReleased(OpenStream stream) {
+    boolean[] found = {false};
+    if (stream.groups() > 0) {
+      OpenGroup.each(stream,
+          group -> found[0] |= group.index() instanceof DeliveryIndex index && index.hasReleased());
+    }
+    return found[0];
   }
 
   public static void read(KeySpace keys, byte[] key, RdbType type, RdbReader in) {
@@ -46,12 +61,20 @@ public final class StreamDumps {
     return new WrittenGroup(new Group(group.name(), id(group.lastId()), group.entriesRead()), group.pending(),
         to -> group.eachPending(all(null), each -> to.accept(
             new Pending(id(each.id()), each.deliveredMs(), each.deliveries()))),
-        group.consumers(), to -> group.eachConsumer(consumer -> to.accept(written(group, consumer))));
+        group.consumers(), to -> group.eachConsumer(consumer -> to.accept(written(group, consumer))),
+        to -> {
+          if (group.index() instanceof DeliveryIndex index) {
+            index.eachReleased(id -> {
+              to.accept(id(id));
+              return true;
+            });
+          }
+        });
   }
 
   private static WrittenConsumer written(OpenGroup group, StreamConsumer consumer) {
     return new WrittenConsumer(new Consumer(consumer.name(), consumer.seenMs()), consumer.pending(),
-        to -> group.eachPending(all(consumer.name()), each -> to.accept(id(each.id()))));
+        to -> group.eachPending(all(consumer.name()), each -> to.accept(id(each.id()))), consumer.activeMs());
   }
 
   private static PendingQuery all(byte @Nullable [] consumer) {
@@ -114,6 +137,15 @@ public final class StreamDumps {
     @Override
     public boolean owned(Id id) {
       return open().restoreOwned(id(id));
+    }
+
+    @Override
+    public boolean released(Id id) {
+      GroupClaims.requireIndexLevel(stream.featureLevel());
+      if (!open().restoreReleased(id(id))) {
+        throw Refusals.BAD_DUMP;
+      }
+      return true;
     }
 
     void end() {

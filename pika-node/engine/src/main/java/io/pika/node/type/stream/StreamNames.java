@@ -14,6 +14,7 @@ import java.util.Arrays;
  * | 'k' | group u64 | name |               a consumer's number u64
  * | 'n' | group u64 | consumer u64 |       a consumer: {@link OpenConsumer}
  * | 'p' | group u64 | id |                 an entry that is pending in a group: {@link Pending}
+ * | 't' | group u64 | position | id |      nothing: a pending entry in its group's {@link DeliveryIndex}
  * </pre>
  */
 public final class StreamNames {
@@ -26,8 +27,9 @@ public final class StreamNames {
   static final byte CONSUMER_NUMBER = 'k';
   static final byte CONSUMER = 'n';
   static final byte PENDING = 'p';
+  static final byte DELIVERY = 't';
   /** The kinds of which every element belongs to one group. */
-  private static final byte[] OF_GROUP = {PENDING_OF_CONSUMER, CONSUMER_NUMBER, CONSUMER, PENDING};
+  private static final byte[] OF_GROUP = {PENDING_OF_CONSUMER, CONSUMER_NUMBER, CONSUMER, PENDING, DELIVERY};
 
   private StreamNames() {}
 
@@ -62,6 +64,10 @@ public final class StreamNames {
     ByteBuffer name = start(PENDING_OF_CONSUMER, group, Long.BYTES + StreamId.BYTES).putLong(consumer);
     id.write(name);
     return name.array();
+  }
+
+  static byte[] delivery(long group, byte[] position) {
+    return start(DELIVERY, group, position.length).put(position).array();
   }
 
   /** All numbers of a group's consumers, in the order of the consumers' names. */

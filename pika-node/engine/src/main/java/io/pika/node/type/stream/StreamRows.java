@@ -24,10 +24,13 @@ public record StreamRows(byte prefix, long count) {
     long sampled = 0;
     long consumers = 0;
     long pending = 0;
+    long indexed = 0;
     try (ElementWalk walk = elements.walk(StreamNames.GROUPS, StreamNames.GROUPS_END)) {
       for (; sampled < SAMPLED_GROUPS && walk.next(); sampled++) {
         consumers += ByteBuffer.wrap(walk.value()).getLong(CONSUMERS_AT);
-        pending += ByteBuffer.wrap(walk.value()).getLong(PENDING_AT);
+        long ofGroup = ByteBuffer.wrap(walk.value()).getLong(PENDING_AT);
+        pending += ofGroup;
+        indexed += walk.value().length > OpenGroup.VALUE_BYTES ? ofGroup : 0;
       }
     }
     consumers = consumers * groups / Math.max(1, sampled);
@@ -36,6 +39,7 @@ public record StreamRows(byte prefix, long count) {
         new StreamRows(StreamNames.CONSUMER_NUMBER, consumers),
         new StreamRows(StreamNames.CONSUMER, consumers),
         new StreamRows(StreamNames.PENDING, pending),
-        new StreamRows(StreamNames.PENDING_OF_CONSUMER, pending));
+        new StreamRows(StreamNames.PENDING_OF_CONSUMER, pending),
+        new StreamRows(StreamNames.DELIVERY, indexed * groups / Math.max(1, sampled)));
   }
 }

@@ -1,5 +1,6 @@
 package io.pika.node.type.string;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.Expiry;
@@ -95,6 +96,15 @@ public final class Strings {
       return 0;
     }
     return Arrays.equals(held, value) && keys.delete(key) ? 1 : -1;
+  }
+
+  /** Writes a value if the key holds the expected one, with the results of {@link #deleteIfEqual} (Pika's SET VX). */
+  public int setIfEqual(KeySpace keys, byte[] key, Bytes expected, byte[] value, Expiry expiry) {
+    byte[] held = get(keys, key);
+    if (held == null) {
+      return 0;
+    }
+    return Arrays.equals(held, expected.array()) && set(keys, key, value, Presence.ANY, expiry) ? 1 : -1;
   }
 
   public int length(KeySpace keys, byte[] key) {
@@ -207,7 +217,7 @@ public final class Strings {
     return Entry.string(OpenString.valueOf(keys, entry), entry.expireAtMs());
   }
 
-  private static long number(byte[] text) {
+  static long number(byte[] text) {
     if (!Numbers.isLong(text)) {
       throw Refusals.NOT_A_LONG;
     }

@@ -242,8 +242,9 @@ class RangeExecutorTest {
   void whoHasDeletedSomethingSaysWhereToGoOn() {
     engine.movedSlot = 3;
     engine.run(engine.set(1, "a", "v"), engine.set(2, "b", "v"), engine.set(5, "c", "v"));
-    assertThat(run(task -> ranges.delete(task, KeyFilter.ALL))).isEqualTo("+PARTLY 3 2");
-    assertThat(run(task -> ranges.delete(task, KeyFilter.ALL))).as("nothing was done, so it is asked later")
+    assertThat(run(task -> ranges.delete(task, KeyFilter.ALL, Long.MAX_VALUE))).isEqualTo("+PARTLY 3 2");
+    assertThat(run(task -> ranges.delete(task, KeyFilter.ALL, Long.MAX_VALUE)))
+        .as("nothing was done, so it is asked later")
         .isEqualTo("WRONG_EPOCH");
     engine.run(engine.set(1, "a", "v"));
     assertThat(run(ranges::flush)).isEqualTo("+PARTLY 3");
@@ -263,7 +264,7 @@ class RangeExecutorTest {
       return Arrays.equals(key, bytes("key0"));
     };
 
-    assertThat(run(task -> ranges.delete(task, handsOver)))
+    assertThat(run(task -> ranges.delete(task, handsOver, Long.MAX_VALUE)))
         .isEqualTo("-IOERR a slot changed its leader; only some of the matching keys were deleted");
     assertThat(engine.bench.store().keys(1, 3, 3)).isEqualTo(RangeExecutor.PAGE_KEYS + 4);
   }

@@ -70,12 +70,13 @@ class StreamPropertyTest {
       case 3 -> group.readNew(consumer, 1, Delivery.FORGOTTEN, entry -> true);
       case 4 -> group.readPending(consumer, StreamId.ZERO, random.nextInt(3), entry -> {});
       case 5, 6 -> group.acknowledge(ids(stream));
-      case 7 -> group.claim(consumer, ids(stream),
+      case 7 -> group.claims().claim(consumer, ids(stream),
           new StreamClaim(random.nextInt(50), null, null, random.nextBoolean(), random.nextBoolean(),
               random.nextBoolean(), StreamId.ZERO),
           entry -> {});
       case 8 ->
-        group.claimIdle(consumer, new AutoClaim(StreamId.ZERO, random.nextInt(50), 2, random.nextBoolean()),
+        group.claims().claimIdle(consumer,
+            new AutoClaim(StreamId.ZERO, random.nextInt(50), 2, random.nextBoolean()),
             entry -> {}, id -> {});
       case 9 -> group.createConsumer(consumer);
       case 10 -> {

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,6 +106,9 @@ final class EventNames {
     return switch (command) {
       case null -> null;
       case ZADD -> isIncrement(request) ? INCREMENT : NAMES.get(command);
+      case INCREX -> NAMES.get(IntStream.range(2, request.size()).anyMatch(i -> request.argIs(i, "BYFLOAT"))
+          ? Command.INCRBYFLOAT
+          : Command.INCRBY);
       case SMOVE -> named(SET, isFirstKey(request, key) ? Command.SREM : Command.SADD);
       case RPOPLPUSH, BRPOPLPUSH ->
         named(LIST, isFirstKey(request, key) ? Command.RPOP : Command.LPUSH);

@@ -2,6 +2,7 @@ package io.pika.node.server.auth;
 
 import static java.util.Objects.requireNonNull;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Table;
 import io.pika.node.acl.Denial;
 import io.pika.node.acl.SortRights;
@@ -175,8 +176,11 @@ public final class CommandChecks {
     return Reply.error(text.toByteArray());
   }
 
-  private static Reply.@Nullable Err arity(Request request, CommandSpec row) {
-    return row.hasArity(request.size()) ? null : Reply.wrongArity(row.redisName());
+  /** Below feature level 4, the leader of a slot might ignore the type in KEYS. */
+  private Reply.@Nullable Err arity(Request request, CommandSpec row) {
+    boolean unknownType = request.command() == Command.KEYS && request.size() > 2
+        && access.featureLevel() < FeatureLevel.LARGE_TABLES;
+    return row.hasArity(request.size()) && !unknownType ? null : Reply.wrongArity(row.redisName());
   }
 
   private Reply.@Nullable Err admitted(Session session, Command command, CommandSpec row) {

@@ -115,7 +115,7 @@ public final class Dispatcher {
     Set<Command> plain = EnumSet.allOf(Command.class);
     plain.removeIf(command -> command.scope() != Scope.KEY || command.support() != Support.SERVED
         || command.onlyKey() == 0 || command.has(Flag.BLOCKING) || command.has(Flag.LEVEL_2)
-        || !command.subCommands().isEmpty());
+        || command.has(Flag.LEVEL_4) || !command.subCommands().isEmpty());
     return plain;
   }
 

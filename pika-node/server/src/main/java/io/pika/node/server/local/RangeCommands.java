@@ -3,6 +3,7 @@ package io.pika.node.server.local;
 import io.pika.core.model.KeyRanges;
 import io.pika.core.model.Partitioner;
 import io.pika.node.command.args.KeyRangeOptions;
+import io.pika.node.command.args.PatternDeleteOptions;
 import io.pika.node.command.args.ScanOptions;
 import io.pika.node.command.generic.OneSlotTableCommands;
 import io.pika.node.engine.executor.Workers;
@@ -82,15 +83,17 @@ public final class RangeCommands implements RangeRunner {
         case COMPACT, COMPACTRANGE -> compact(task, command, args);
         case DBSIZE -> count(task, args);
         case FLUSHDB, FLUSHALL -> flush(task, args);
-        case KEYS -> executor.keys(task, narrowed(task, request, ScanOptions.matching(args.takeBytes())),
+        case KEYS -> executor.keys(task, narrowed(task, request, ScanOptions.ofKeys(args)),
             retries(task));
         case RANDOMKEY -> executor.randomKey(task, random);
         case SCAN -> executor.scan(task, () -> scanQuery(task, request), retries(task));
         case SCANX -> executor.ordered(task, KeyRangeOptions.parseFrom(args));
         case PKSCANRANGE -> executor.ordered(task, KeyRangeOptions.parse(args, Order.UP));
         case PKRSCANRANGE -> executor.ordered(task, KeyRangeOptions.parse(args, Order.DOWN));
-        case PKPATTERNMATCHDEL ->
-          executor.delete(task, narrowed(task, request, ScanOptions.matchingOfType(args)));
+        case PKPATTERNMATCHDEL -> {
+          PatternDeleteOptions options = PatternDeleteOptions.parse(request);
+          executor.delete(task, narrowed(task, request, options.filter()), options.limit());
+        }
         case WAIT -> executor.whenFollowed(task, (int) args.takeLong(), args.takeLong());
         case PKSEARCH -> search.run(task, request, retries(task));
         case WAITAOF -> executor.syncLog(task);

@@ -35,6 +35,11 @@ record ReadinessProbe(BlockingCommand command) implements BlockingCommand {
   }
 
   @Override
+  public long readyAtMs(KeySpace keySpace) {
+    return command.readyAtMs(keySpace);
+  }
+
+  @Override
   public Reply nothing() {
     return command.nothing();
   }
