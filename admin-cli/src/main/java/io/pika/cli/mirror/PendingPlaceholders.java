@@ -74,6 +74,11 @@ final class PendingPlaceholders implements StreamDump.Sink {
     return writes.owned(id);
   }
 
+  @Override
+  public boolean released(StreamDump.Id id) {
+    return writes.released(id);
+  }
+
   void end() {
     if (facts != null && !placeholders.isEmpty()) {
       placeholders.forEach(writes::delete);

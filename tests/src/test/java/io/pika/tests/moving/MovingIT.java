@@ -46,6 +46,21 @@ class MovingIT extends MovingFixture {
     }
   }
 
+  @Test
+  void entriesReleasedByXnackGoBack() throws IOException {
+    try (RedisServer redis = redis(CurrentServer.REDIS)) {
+      Endpoint server = redis::connect;
+      table.send("XADD s 1-1 a b", "XADD s 1-2 a c", "XGROUP CREATE s g 0",
+          "XNACK s g FAIL IDS 2 1-1 1-2 FORCE RETRYCOUNT 3", "XDEL s 1-1");
+
+      exportTo(redis.port()).run(0);
+
+      assertThat(server.send("XPENDING s g - + 9").items()).hasSize(2)
+          .isEqualTo(table.send("XPENDING s g - + 9").items());
+      assertThat(server.send("XINFO CONSUMERS s g").items()).isEmpty();
+    }
+  }
+
   private void moveInAndBack(RedisServer old, String method) throws IOException {
     Endpoint server = old::connect;
     Application.fillLarge(server);
