@@ -73,7 +73,7 @@ public final class FileImport {
     long from = switch (run.start()) {
       case Place.InRdb(RdbFile.Position at) -> at.offset();
       case Place.InLog(long offset, long _) -> offset;
-      case Place.InScan _ -> 0;
+      case Place.InScan _,Place.InChanges _ -> 0;
       case null -> 0;
     };
     for (LogFiles.Part part : files.parts()) {
