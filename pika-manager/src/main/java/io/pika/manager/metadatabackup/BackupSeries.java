@@ -119,13 +119,13 @@ final class BackupSeries {
     return bytes;
   }
 
-  /** Call it after a commit. */
-  void deleteOlderSeries() throws IOException {
-    for (String name : names(objects)) {
-      if (seriesOf(name) < series) {
-        objects.delete(name);
-      }
-    }
+  /** The objects of earlier series, which may be deleted after a commit. */
+  List<String> olderObjects() throws IOException {
+    return names(objects).stream().filter(name -> seriesOf(name) < series).toList();
+  }
+
+  void delete(String name) throws IOException {
+    objects.delete(name);
   }
 
   /** Empty if no backup was ever completed. A damaged backup is an error, and never replaced by an older one. */

@@ -19,6 +19,7 @@ import java.util.function.BooleanSupplier;
 final class BackupUploader {
   /** Bounds the requests of a restore. */
   private static final int MAX_CHANGE_PARTS = 500;
+  static final int DELETES_PER_UPLOAD = 8;
   private static final int MIN_CHANGE_BYTES = 1 << 20;
 
   /** What one term provides. */
@@ -45,7 +46,7 @@ final class BackupUploader {
       PendingChanges pending = new PendingChanges(delay);
       try (MetadataStore.Watch _ = store.watch(Layout.EVERY_LAYOUT, revision + 1, pending)) {
         commit(series, revision);
-        series.deleteOlderSeries();
+        deleteOlderSeries(series, pending);
         masterKey = target.masters().fingerprint();
         follow(series, pending);
       }
@@ -54,6 +55,18 @@ final class BackupUploader {
         throw new InterruptedException();
       }
       failed(e);
+    }
+  }
+
+  /** An older series can have hundreds of parts. Uploads go on meanwhile, because a new tenant cannot write until its key is uploaded. */
+  private void deleteOlderSeries(BackupSeries series, PendingChanges pending)
+      throws IOException, InterruptedException {
+    int deleted = 0;
+    for (String name : series.olderObjects()) {
+      series.delete(name);
+      if (++deleted % DELETES_PER_UPLOAD == 0 && pending.isDue()) {
+        boolean _ = uploadNext(series, pending);
+      }
     }
   }
 
@@ -71,16 +84,22 @@ final class BackupUploader {
       throws IOException, InterruptedException {
     int maxParts = series.parts() + MAX_CHANGE_PARTS;
     long maxBytes = series.bytes() + Math.max(series.bytes(), MIN_CHANGE_BYTES);
-    while (series.parts() < maxParts && series.bytes() < maxBytes) {
-      Optional<PendingChanges.Batch> batch = pending.take();
-      if (batch.isEmpty()) {
-        return;
-      }
+    for (boolean continues = true; continues && series.parts() < maxParts && series.bytes() < maxBytes;) {
+      continues = uploadNext(series, pending);
+    }
+  }
+
+  /** Waits for changes. Returns false if a new snapshot is needed instead. */
+  private boolean uploadNext(BackupSeries series, PendingChanges pending)
+      throws IOException, InterruptedException {
+    Optional<PendingChanges.Batch> batch = pending.take();
+    if (batch.isPresent()) {
       for (Write write : batch.get().writes()) {
         series.add(write);
       }
       commit(series, batch.get().revision());
     }
+    return batch.isPresent();
   }
 
   private void commit(BackupSeries series, long revision) throws IOException {

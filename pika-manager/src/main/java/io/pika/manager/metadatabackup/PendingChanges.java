@@ -82,9 +82,11 @@ final class PendingChanges implements WatchListener {
     notifyAll();
   }
 
+  synchronized boolean isDue() { return !writes.isEmpty() && dueNanos - System.nanoTime() <= 0; }
+
   /** Waits until an upload is due. Empty if only a new snapshot can bring the backup up to date. */
   synchronized Optional<Batch> take() throws InterruptedException {
-    while (!needsSnapshot && (writes.isEmpty() || dueNanos - System.nanoTime() > 0)) {
+    while (!needsSnapshot && !isDue()) {
       TimeUnit.NANOSECONDS.timedWait(this, writes.isEmpty() ? DELAY.toNanos() : dueNanos - System.nanoTime());
     }
     Batch batch = new Batch(List.copyOf(writes.values()), revision);

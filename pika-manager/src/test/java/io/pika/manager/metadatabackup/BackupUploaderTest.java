@@ -2,6 +2,7 @@ package io.pika.manager.metadatabackup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.core.encryption.KeyException;
@@ -19,6 +20,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +77,31 @@ class BackupUploaderTest {
 
     assertThat(objects.objects.keySet()).doesNotContainAnyElementsOf(withKey);
     assertThat(backup(masters)).isEqualTo(Map.of(KEYRING + "2", "second"));
+  }
+
+  @Test
+  void newKeyDoesNotWaitUntilALongSeriesIsDeleted() throws Exception {
+    BackupSeries old = BackupSeries.begin(objects, masters, () -> true);
+    for (int part = 0; part < 10 * BackupUploader.DELETES_PER_UPLOAD; part++) {
+      old.commit(1);
+    }
+    Semaphore deletes = new Semaphore(0);
+    objects.beforeDelete = deletes::acquireUninterruptibly;
+    worker.start();
+    await().until(deletes::hasQueuedThreads);
+
+    try {
+      put(KEYRING, "new");
+      await().until(() -> {
+        deletes.release();
+        return uploader.await(Bytes.of(KEYRING), Duration.ZERO);
+      });
+      assertThat(objects.objects.keySet()).anyMatch(name -> name.startsWith("metadata/000000000001/"));
+    } finally {
+      deletes.release(1000);
+    }
+    await().until(() -> !uploader.masterKey().isEmpty());
+    assertThat(objects.objects.keySet()).allMatch(name -> name.startsWith("metadata/000000000002/"));
   }
 
   @Test
@@ -159,7 +186,9 @@ class BackupUploaderTest {
       series.add(new Write.Put(Bytes.of("pika/1/" + key), Bytes.of(value)));
     }
     series.commit(1);
-    series.deleteOlderSeries();
+    for (String name : series.olderObjects()) {
+      series.delete(name);
+    }
   }
 
   private void upload() {

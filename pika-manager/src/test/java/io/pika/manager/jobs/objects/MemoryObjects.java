@@ -13,6 +13,7 @@ public final class MemoryObjects implements ManagerObjects {
   public final AtomicInteger requests = new AtomicInteger();
   /** Requests fail once this many have been made. */
   public volatile int failFrom = Integer.MAX_VALUE;
+  public volatile Runnable beforeDelete = () -> {};
 
   @Override
   public boolean put(String name, byte[] content) throws IOException {
@@ -35,6 +36,7 @@ public final class MemoryObjects implements ManagerObjects {
 
   @Override
   public void delete(String name) throws IOException {
+    beforeDelete.run();
     request();
     objects.remove(name);
   }
