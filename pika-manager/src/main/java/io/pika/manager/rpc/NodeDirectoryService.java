@@ -403,9 +403,11 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
       Request.Backends backends = term.serverless().backends();
       Request create = new TenantRequest.CreateDatabase(request.getTenant(), request.getDatabase(), backends);
       return switch (await(term, new Request.Recorded(create, client(term, request.getNodeId())))) {
-        case Decision.Accepted accepted ->
-          CreateDatabaseReply.newBuilder().setTable((int) accepted.answer()).setVersion(term.feed().version())
-              .build();
+        case Decision.Accepted accepted -> {
+          prepareFirstCommand(term, request.getTenant(), (int) accepted.answer());
+          yield CreateDatabaseReply.newBuilder().setTable((int) accepted.answer())
+              .setVersion(term.feed().version()).build();
+        }
         case Decision.Rejected(Refusal refusal) -> {
           if (backends.equals(new Request.Backends.Missing(refusal)) && term.serverless().isAbsent()) {
             yield CreateDatabaseReply.newBuilder().setRefusal(ServerlessControl.ABSENT).build();
@@ -420,6 +422,14 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
         }
       };
     });
+  }
+
+  /** A command waits for the database, so its wake and its key need not wait for the nodes to ask. They ask anyway, and hear of any failure. */
+  private static void prepareFirstCommand(Term term, int tenant, int table) {
+    var _ = term.submit(term.serverless().wakeRequest(table));
+    if (term.state().config().keyEpoch() > 0) {
+      Thread.ofVirtual().name("first-key").start(() -> term.keyrings().prepare(tenant));
+    }
   }
 
   /** Which user of the table it was stays with the node. */

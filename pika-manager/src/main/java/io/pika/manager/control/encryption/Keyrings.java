@@ -8,6 +8,7 @@ import io.pika.core.encryption.KeyException;
 import io.pika.core.encryption.KeyId;
 import io.pika.core.encryption.MasterKeys;
 import io.pika.core.meta.Entry;
+import io.pika.core.meta.MetadataException;
 import io.pika.core.meta.MetadataStore;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.FeatureLevel;
@@ -28,12 +29,15 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The tenants' keys during one term. A key is durable before any node gets it. Thread-safe: lookups take no lock, and changes run one at
  * a time and throw {@link MetadataException}.
  */
 public final class Keyrings {
+  private static final Logger LOG = LoggerFactory.getLogger(Keyrings.class);
   /** Bounds a keyring's metadata entry. */
   public static final int MAX_KEYS = 256;
   private static final int BATCH = 16;
@@ -159,6 +163,17 @@ public final class Keyrings {
       markBackedUp(keyring);
     }
     return keys;
+  }
+
+  /** Creates the tenant's key ahead of its first write. A failure is left for that write to report. */
+  public void prepare(int tenant) {
+    try {
+      if (find(tenant).isEmpty()) {
+        create(tenant);
+      }
+    } catch (KeyException | MetadataException failure) {
+      LOG.debug("the key of tenant {} was not created", tenant, failure);
+    }
   }
 
   private synchronized void markBackedUp(Keyring keyring) {
