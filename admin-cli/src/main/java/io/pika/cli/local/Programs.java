@@ -26,6 +26,8 @@ import java.util.stream.StreamSupport;
  * @param cache what makes starts fast
  */
 public record Programs(Path home, Path java, String path, StartCache cache) {
+  private static final String OWN_PROCESS_GROUP = "$SIG{HUP}=q(IGNORE);setpgrp;exec(@ARGV)||die($!)";
+
   public Programs(Path home, Path java, String path) {
     this(home, java, path, StartCache.NONE);
   }
@@ -55,12 +57,22 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
       // The launcher ends a training run by killing its process group and deleting its directory.
       properties.add("-Djava.io.tmpdir=" + cache.output());
     } else {
-      // A session of its own: neither Ctrl-C nor the end of the terminal reaches the process.
-      find("setsid").or(() -> find("nohup")).ifPresent(detach -> command.add(detach.toString()));
+      command.addAll(detach(member));
     }
     command.addAll(jvm(member, memoryBytes(member, dir), properties));
     command.addAll(MemberSettings.arguments(member, dir, cluster));
     return command;
+  }
+
+  /**
+   * What keeps Ctrl-C and the end of the terminal from a process. A cluster's processes get a process group each and stay in one session:
+   * Linux divides the CPU evenly among sessions, so with one each, a starting JVM would take as much as the gateway.
+   */
+  private List<String> detach(Member member) {
+    return find("perl").filter(_ -> !(member instanceof Member.Standalone))
+        .map(perl -> List.of(perl.toString(), "-e", OWN_PROCESS_GROUP))
+        .or(() -> find("setsid").or(() -> find("nohup")).map(program -> List.of(program.toString())))
+        .orElse(List.of());
   }
 
   /**

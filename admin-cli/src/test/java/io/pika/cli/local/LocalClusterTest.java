@@ -300,6 +300,23 @@ class LocalClusterTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
+  void clusterProcessLeadsItsOwnGroupInOurSessionAndSurvivesAHangUp() throws Exception {
+    prepare();
+    Path java = Files.writeString(temporary.resolve("java"),
+        "#!/bin/sh\nkill -HUP $$\ncut -d' ' -f1,5,6 /proc/$$/stat\n");
+    Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+    String stat = Files.readString(Path.of("/proc/self/stat"));
+    String session = stat.substring(stat.lastIndexOf(')')).split(" ", -1)[4];
+    Process process = new ProcessBuilder(
+        new Programs(home(), java, "/usr/bin").command(new Member.Node(2), dir,
+            new ClusterDir.Description(3, 9420)))
+        .start();
+    assertThat(process.inputReader().readLine())
+        .isEqualTo(process.pid() + " " + process.pid() + " " + session);
+  }
+
+  @Test
   void limitsOfTheJvmFollowFromTheMemoryOfTheNode() throws Exception {
     prepare();
     Path home = home("-XX:+UseG1GC");

@@ -37,15 +37,20 @@ final class BackgroundThreads implements AutoCloseable {
   static final int READERS_NICENESS = 5;
   /** On a shared node they yield to the event loops, which serve the neighbours and never wait for them. */
   private static final List<String> LONG_COMMANDS = List.of("long-command", "script-");
+  /** A cluster's processes all compile at once when load arrives, which on a small machine would delay every step of a request. */
+  private static final String OPTIMIZING_COMPILER = "C2 Compiler";
   private static final int PRIO_PROCESS = 0;
 
   private final Set<String> known = new HashSet<>();
   private final Thread thread = Thread.ofPlatform().daemon().name("background-threads").unstarted(this::run);
 
   private final BooleanSupplier isShared;
+  private final BooleanSupplier compilesInBackground;
+  private boolean wasShared;
 
-  BackgroundThreads(BooleanSupplier isShared) {
+  BackgroundThreads(BooleanSupplier isShared, BooleanSupplier compilesInBackground) {
     this.isShared = isShared;
+    this.compilesInBackground = compilesInBackground;
   }
 
   void start() {
@@ -80,6 +85,10 @@ final class BackgroundThreads implements AutoCloseable {
 
   /** Looks at those that have come since the last time. */
   void lower(MethodHandle setPriority) throws IOException {
+    if (!wasShared && isShared.getAsBoolean()) {
+      wasShared = true;
+      known.clear();
+    }
     Set<String> here = new HashSet<>();
     try (DirectoryStream<Path> threads = Files.newDirectoryStream(THREADS)) {
       for (Path each : threads) {
@@ -101,7 +110,8 @@ final class BackgroundThreads implements AutoCloseable {
           || (isShared.getAsBoolean() && LONG_COMMANDS.stream().anyMatch(name::startsWith))) {
         return READERS_NICENESS;
       }
-      return NAMES.stream().anyMatch(name::startsWith) ? NICENESS : 0;
+      return NAMES.stream().anyMatch(name::startsWith)
+          || (name.startsWith(OPTIMIZING_COMPILER) && compilesInBackground.getAsBoolean()) ? NICENESS : 0;
     } catch (IOException ended) {
       return 0;
     }

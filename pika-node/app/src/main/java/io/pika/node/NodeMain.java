@@ -258,7 +258,8 @@ public final class NodeMain implements AutoCloseable {
 
     listen(NodeSettings.PEER_PORT, List.of(node.listeners.peers()), peerServer::start);
     listenForClients(node, server, closing(sentinel));
-    closing(new BackgroundThreads(() -> topology.isShared(self))).start();
+    closing(new BackgroundThreads(() -> topology.isShared(self),
+        () -> node.roles.compilesInBackground(topology.isShared(self)))).start();
     server.start();
     if (data != null) {
       startDataPlane(node, data, server, peers, clock);

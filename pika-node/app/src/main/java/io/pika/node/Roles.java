@@ -164,6 +164,12 @@ final class Roles implements AutoCloseable {
 
   boolean isCompute() { return profile.roles().contains(NodeRole.COMPUTE); }
 
+  /** Whether requests go before the JIT compiler. Not where one process does nearly all the work, which gains more from warming up soon. */
+  boolean compilesInBackground(boolean isShared) {
+    return !colocation.rpc().isInProcess()
+        && (isCompute() ? isShared : !profile.roles().equals(Set.of(NodeRole.DATA)));
+  }
+
   Leadership leadership(Leadership classic) {
     return isCompute() ? commitPath().admission() : classic;
   }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -21,18 +22,23 @@ class BackgroundThreadsTest {
     Thread reader = start("disk-reader-999", end);
     Thread loop = start("loop-test", end);
     Thread script = start("script-test", end);
+    Thread compiler = start("C2 CompilerTest", end);
+    AtomicBoolean shared = new AtomicBoolean();
     try {
       int usual = niceness("loop-test");
-      BackgroundThreads threads = new BackgroundThreads(() -> false);
+      BackgroundThreads threads = new BackgroundThreads(shared::get, shared::get);
       threads.lower(BackgroundThreads.setPriority());
       assertThat(niceness("copy-test")).isEqualTo(BackgroundThreads.NICENESS);
       assertThat(niceness("disk-reader-999")).isEqualTo(BackgroundThreads.READERS_NICENESS);
       assertThat(niceness("loop-test")).isEqualTo(usual);
       assertThat(niceness("big-key-search")).as("who holds the locks of slots").isEqualTo(usual);
       assertThat(niceness("script-test")).isEqualTo(usual);
-      new BackgroundThreads(() -> true).lower(BackgroundThreads.setPriority());
+      assertThat(niceness("C2 CompilerTest")).isEqualTo(usual);
+      shared.set(true);
+      threads.lower(BackgroundThreads.setPriority());
       assertThat(niceness("script-test")).as("on a shared node")
           .isEqualTo(BackgroundThreads.READERS_NICENESS);
+      assertThat(niceness("C2 CompilerTest")).isEqualTo(BackgroundThreads.NICENESS);
     } finally {
       end.countDown();
       copier.join();
@@ -40,6 +46,7 @@ class BackgroundThreadsTest {
       loop.join();
       script.join();
       search.join();
+      compiler.join();
     }
   }
 
