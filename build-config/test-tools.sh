@@ -47,7 +47,7 @@ install_for_lint() {
 install_for_long_suites() {
   local browser=(chromium)
   ! { command -v chromium-browser || command -v google-chrome; } >/dev/null || browser=()
-  apt_install python3-{redis,celery,rq,django-redis,flake8} ruby-sidekiq:sidekiq prometheus-redis-exporter faketime haproxy ${browser[@]+"${browser[@]}"}
+  apt_install python3-{redis,pytest,celery,rq,django-redis,flake8} ruby-sidekiq:sidekiq prometheus-redis-exporter faketime haproxy ${browser[@]+"${browser[@]}"}
   # Debian's nginx would start a web server.
   conda_install nginx=1.31 "$user_cache/tools-nginx" nginx "the tests with nginx"
   install_kvrocks "the tests that move from and to Kvrocks"

@@ -27,6 +27,8 @@ cluster-key-file: ""
 cluster-ca-file: ""
 # Trust X-Forwarded-For and X-Forwarded-Proto. Enable it only if all requests come through a proxy.
 behind-proxy: no
+# Host names that requests may have in Host and Origin, such as localhost. Empty allows all.
+allowed-hosts: ""
 # Allow unencrypted tokens and passwords: only behind a TLS proxy or on a trusted network.
 allow-plain-http: no
 

@@ -93,6 +93,10 @@
 # --- Authentication ----------------------------------------------------------------------------------------------
 # yes: tables without a password are not served. no: they are served to local clients only.
 #require-password: no
+# The tenant of Redis clients that send no user name. Local clients then need no password, unless require-password is set.
+#implicit-tenant: ""
+# Host names that requests to the HTTP API may have in Host and Origin, such as localhost. Empty allows all.
+#allowed-hosts: ""
 # The bearer token for /metrics, /health and /ready.
 #admin-token-file: ""
 

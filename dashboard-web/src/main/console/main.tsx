@@ -7,5 +7,7 @@ import { tag } from './words/words';
 
 apply();
 document.documentElement.lang = tag();
-render(<App />, document.getElementById('console')!);
 void remember();
+render(<App />, document.getElementById('console')!);
+// A link that is pasted into an open tab changes only the fragment.
+addEventListener('hashchange', () => { if (location.hash.startsWith('#token=')) location.reload(); });

@@ -391,6 +391,7 @@ paths:
     parameters: [{$ref: "#/components/parameters/table"}]
     get:
       summary: Get the addresses at which applications reach a table
+      description: Also takes a tenant's name, and its databases 0 to 15 before they are created.
       x-role: viewer
       responses: {"200": {description: "{host, port, tls, url, httpUrl, tokenScope}; url has PASSWORD as a placeholder. tokenScope is table, or databases if a token reaches all of the tenant's databases 0 to 15"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/access-tokens:
@@ -559,6 +560,14 @@ paths:
       responses:
         "200": {description: The bounds and the size, content: {application/json: {schema: {$ref: "#/components/schemas/Scaling"}}}}
         default: {$ref: "#/components/responses/Error"}
+  /api/v1/tables/{table}/test-branches:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    post:
+      summary: Create a branch for one test, with a generated name and password
+      description: Answers when clients can use the branch. It is dropped after `ttl`. Only this response has the password and the token.
+      x-role: operator
+      requestBody: {required: false, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {ttl: {type: string, default: 10m}}}}}}
+      responses: {"201": {description: "{name, expiresAt, user, password, token, url, host, port, tls, httpUrl}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/branches:
     parameters: [{$ref: "#/components/parameters/table"}]
     get:

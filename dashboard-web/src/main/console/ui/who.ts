@@ -20,14 +20,31 @@ export function forget(): void {
   who.set(null);
 }
 
-/** After a reload. Without an answer the page waits for one: the session is still good. */
-export async function remember(): Promise<void> {
+/** The token of a link such as `/#token=...`. Browsers send no fragment to a server, and this removes it from the address bar. */
+function takeLinkToken(): string | undefined {
+  const token = /^#token=([\w-]+)$/.exec(location.hash)?.[1];
+  if (token) history.replaceState(history.state, '', location.pathname + location.search);
+  return token;
+}
+
+/** A link never replaces a session, so that it cannot move somebody to another account unnoticed. */
+async function resume(token?: string): Promise<Session> {
   try {
-    welcome(await session.current());
+    return await session.current();
+  } catch (error) {
+    if (token && error instanceof ApiError && error.status === 401) return session.begin({ token });
+    throw error;
+  }
+}
+
+/** After a reload. Without an answer the page waits for one: the session is still good. */
+export async function remember(token = takeLinkToken()): Promise<void> {
+  try {
+    welcome(await resume(token));
   } catch (error) {
     if (error instanceof ApiError && error.status === 0) {
       live.line.set('lost');
-      setTimeout(() => void remember(), 2000);
+      setTimeout(() => void remember(token), 2000);
     } else {
       forget();
     }

@@ -16,7 +16,7 @@ final class CommandGroups {
   }
 
   static final List<Group> ALL = List.of(
-      new Group("Run Pika on this machine", "up down logs server"),
+      new Group("Run Pika on this machine", "dev up down logs server"),
       new Group("Use a database", "table connection-string shell changes import export backup usage"),
       new Group("Sign in and grant access",
           "login logout profile tenant user account token audit encryption"),

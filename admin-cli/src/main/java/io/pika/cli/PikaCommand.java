@@ -56,9 +56,11 @@ import io.pika.cli.command.table.RestoreCommands;
 import io.pika.cli.command.table.ScaleCommand;
 import io.pika.cli.command.table.TableCommands;
 import io.pika.cli.command.table.TableSetCommand;
+import io.pika.cli.command.table.TestBranchCommand;
 import io.pika.cli.command.tenant.EncryptionCommands;
 import io.pika.cli.command.tenant.TenantCommands;
 import io.pika.cli.command.tenant.UsageCommand;
+import io.pika.cli.dev.DevCommand;
 import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.show.Screen;
 import io.pika.core.text.SecretText;
@@ -76,7 +78,9 @@ import picocli.CommandLine.Spec;
 
 /** {@code ./pika} itself: the list of its commands, and what becomes of their errors. */
 @Command(name = "pika", mixinStandardHelpOptions = true, description = "Run and manage Pika Serverless, a Redis-compatible database.", synopsisSubcommandLabel = "COMMAND", footer = {
-    "", "First steps:", "  ./pika up                                       # a manager and three nodes",
+    "", "First steps:",
+    "  ./pika dev                                      # a server for development, on port 6379",
+    "  ./pika up                                       # a manager and three nodes",
     "  redis-cli -p 9221 set greeting hello             any node, any Redis client",
     "  ./pika table create shop --slots 64 --password-prompt",
     "  ./pika shell shop                               # run Redis commands", "  ./pika status",
@@ -99,7 +103,13 @@ public final class PikaCommand implements Runnable {
     List<Object> all = commands(surroundings);
     List<Object> named = all.stream()
         .filter(command -> arguments.length > 0 && runsAlone(command, arguments[0])).toList();
-    return create(surroundings, named.isEmpty() ? all : named).execute(arguments);
+    CommandLine root = create(surroundings, named.isEmpty() ? all : named);
+    // The arguments of the command that dev runs are not ours to read.
+    if (named.stream().anyMatch(DevCommand.class::isInstance)) {
+      root.setExpandAtFiles(false);
+      Objects.requireNonNull(root.getSubcommands().get("dev")).setStopAtPositional(true);
+    }
+    return root.execute(arguments);
   }
 
   private static boolean runsAlone(Object command, String name) {
@@ -114,6 +124,7 @@ public final class PikaCommand implements Runnable {
 
   private static List<Object> commands(Surroundings surroundings) {
     return List.of(
+        new DevCommand(surroundings),
         new UpCommand(surroundings),
         new DownCommand(surroundings),
         new RestartCommand(surroundings),
@@ -175,6 +186,7 @@ public final class PikaCommand implements Runnable {
           .addSubcommand(new ReshardCommand(surroundings))
           .addSubcommand(new RestoreCommands.Restore(surroundings))
           .addSubcommand(new RestoreKeysCommand(surroundings))
+          .addSubcommand(new TestBranchCommand(surroundings))
           .addSubcommand(new RestoreCommands.Reset(surroundings));
     }
     CommandLine store = root.getSubcommands().get("object-store");
@@ -201,8 +213,7 @@ public final class PikaCommand implements Runnable {
 
   private static int misuse(ParameterException wrong, Screen screen) {
     CommandLine command = wrong.getCommandLine();
-    screen.hint("pika: " + wrong.getMessage());
-    CommandLine.UnmatchedArgumentException.printSuggestions(wrong, screen.err());
+    Suggestions.explain(wrong).forEach(screen::hint);
     screen.hint("./" + command.getCommandSpec().qualifiedName() + " --help shows the usage");
     return ExitCode.USAGE;
   }

@@ -76,6 +76,25 @@ final class Training {
         .training(new StartCache(Path.of(arguments[0]), StartCache.Use.MAKE, output));
     new Training(programs, Files.createTempDirectory(output, "cluster")).run();
     new Training(programs, Files.createTempDirectory(output, "standalone")).runStandalone();
+    runDev(programs, output);
+  }
+
+  /** With the options and the class path that the launcher gives it. */
+  private static void runDev(Programs programs, Path output)
+      throws IOException, LocalTrouble, InterruptedException {
+    Path options = programs.home().resolve("etc/jvm");
+    ProcessBuilder dev = new ProcessBuilder(programs.java().toString(),
+        "@" + options.resolve("pika-node.options"),
+        "@" + options.resolve("pika-dev.options"), "-XX:AOTCacheOutput=" + output.resolve("aot/pika-dev.aot"),
+        "-Djava.io.tmpdir=" + output, "-cp", System.getProperty("java.class.path"), PikaMain.class.getName(),
+        "dev",
+        "--port", "0", "--", "/bin/sh", "-c", ":").inheritIO();
+    dev.environment().remove("TMPDIR");
+    Process process = dev.start();
+    if (!process.waitFor(PATIENCE) || process.exitValue() != 0) {
+      process.destroyForcibly();
+      throw new LocalTrouble("pika dev failed");
+    }
   }
 
   private void run() throws IOException, ApiException, LocalTrouble, InterruptedException {

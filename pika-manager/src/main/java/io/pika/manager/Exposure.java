@@ -1,5 +1,6 @@
 package io.pika.manager;
 
+import io.pika.core.net.AllowedHosts;
 import io.pika.core.settings.Settings;
 import io.pika.core.text.SecretText;
 import io.pika.core.tls.ClusterTls;
@@ -49,7 +50,8 @@ final class Exposure {
   static Entrance entrance(Settings settings, InetAddress address, @Nullable ServerIdentity identity) {
     Entrance.Way way = settings.get(ManagerSettings.BEHIND_PROXY) ? Entrance.Way.PROXY : Entrance.Way.DIRECT;
     return new Entrance(address.getHostAddress(), settings.get(ManagerSettings.PORT),
-        identity == null ? null : identity.context(), way);
+        identity == null ? null : identity.context(), way,
+        AllowedHosts.parse(settings.get(ManagerSettings.ALLOWED_HOSTS)));
   }
 
   /** Null: no TLS. */

@@ -32,6 +32,7 @@ import io.pika.manager.monitoring.status.ServerlessAlerts;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.plan.scaling.PoolDemand;
 import io.pika.manager.plan.serverless.SharingOptions;
+import io.pika.manager.rest.InProcessApi;
 import io.pika.manager.rest.RestServer;
 import io.pika.manager.rest.access.Standby;
 import io.pika.manager.rest.cluster.ManagerProcess;
@@ -45,11 +46,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,10 +104,11 @@ public final class ManagerMain {
    *
    * @param end stops the manager, which also counts it down when it has to stop
    * @param admitting called once the manager leads and admits nodes
-   * @param serving called once it also serves the REST API
+   * @param serving called once it also serves the REST API, with a way to call that from this process
    * @param reserve lets it store changes, such as a wake or a drop, on a full disk
    */
-  public record Host(RpcTransport transport, CountDownLatch end, Runnable admitting, Runnable serving,
+  public record Host(RpcTransport transport, CountDownLatch end, Runnable admitting,
+      Consumer<Supplier<InProcessApi>> serving,
       DiskReserve reserve) {}
 
   /** Until the process is asked to end; gives its exit code. */
@@ -120,7 +124,7 @@ public final class ManagerMain {
       awaitQuietly(ended);
     }));
     try {
-      return run(settings, newToken, new Host(RpcTransport.TCP, end, () -> {}, () -> {}, DiskReserve.NONE));
+      return run(settings, newToken, new Host(RpcTransport.TCP, end, () -> {}, _ -> {}, DiskReserve.NONE));
     } finally {
       ended.countDown();
     }
@@ -212,7 +216,7 @@ public final class ManagerMain {
         }
         log.info("pika-manager {} serves the REST API on {}:{} and nodes on port {}", version(),
             address.getHostAddress(), rest.port(), host.transport.isInProcess() ? "none" : rpc.port());
-        host.serving.run();
+        host.serving.accept(() -> new InProcessApi(rest, Objects.requireNonNull(leader.term()), "manager"));
         end.await();
       } finally {
         token.interrupt();

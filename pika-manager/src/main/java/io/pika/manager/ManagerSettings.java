@@ -1,5 +1,6 @@
 package io.pika.manager;
 
+import io.pika.core.net.AllowedHosts;
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.SettingsSpec;
 import io.pika.manager.control.provision.ProvisionerSettings;
@@ -78,6 +79,7 @@ public final class ManagerSettings {
   public static final Setting<Boolean> BEHIND_PROXY = Setting.bool("behind-proxy", false,
       "Trust X-Forwarded-For and X-Forwarded-Proto. Enable it only if port is reachable solely through a reverse"
           + " proxy.");
+  public static final Setting<String> ALLOWED_HOSTS = AllowedHosts.SETTING;
   public static final Setting<Boolean> ALLOW_PLAIN_HTTP = Setting.bool("allow-plain-http", false,
       "Allow HTTP without TLS on a non-loopback address. Tokens and passwords then travel unencrypted, so use it only"
           + " behind a TLS proxy or on a trusted network.");
@@ -168,7 +170,8 @@ public final class ManagerSettings {
   public static final SettingsSpec SPEC = SettingsSpec.of("pika-manager", DIR, BIND, PORT, RPC_PORT,
       CLUSTER_SECRET_FILE, MASTER_KEY_FILE, TLS_CERT_FILE, TLS_KEY_FILE, CLUSTER_CERT_FILE, CLUSTER_KEY_FILE,
       CLUSTER_CA_FILE,
-      BEHIND_PROXY, ALLOW_PLAIN_HTTP, DEFAULT_TABLE, MIN_NODES, BALANCE_INTERVAL, HEARTBEAT, FAILOVER_AFTER,
+      BEHIND_PROXY, ALLOWED_HOSTS, ALLOW_PLAIN_HTTP, DEFAULT_TABLE, MIN_NODES, BALANCE_INTERVAL, HEARTBEAT,
+      FAILOVER_AFTER,
       NODE_LEASE,
       NODE_DEAD,
       ELECTION_LEASE, STORE, ADVERTISE_URL, ETCD_ENDPOINTS, ETCD_PREFIX, ETCD_USER, ETCD_PASSWORD_FILE,

@@ -34,6 +34,7 @@ final class ManagerSettingsTest {
         Map.entry("cluster-cert-file", ""), Map.entry("cluster-key-file", ""),
         Map.entry("cluster-ca-file", ""),
         Map.entry("behind-proxy", "no"),
+        Map.entry("allowed-hosts", ""),
         Map.entry("min-nodes", "1"), Map.entry("heartbeat-interval", "500ms"),
         Map.entry("failover-after", "2s"), Map.entry("balance-interval", "10s"),
         Map.entry("node-lease", "6s"),

@@ -263,6 +263,10 @@ public final class ManagerApi {
     if (status < FIRST_REDIRECT) {
       return body;
     }
+    if (body.has("error") && !body.has("code")) {
+      throw new ApiException(ApiException.Kind.FAILED,
+          base + " answers like the HTTP API for Redis commands; the manager has the console's port");
+    }
     throw new ApiException(kind(status, body.path("code").asString("")), message(status, body));
   }
 

@@ -3,8 +3,8 @@ package io.pika.cli.local;
 import io.pika.cli.show.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,6 @@ import java.util.Optional;
 public final class Bringup implements AutoCloseable {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(30);
-  private static final int LOG_LINES = 15;
 
   private final LocalCluster cluster;
   private final ClusterDir.Description description;
@@ -26,6 +25,8 @@ public final class Bringup implements AutoCloseable {
   private final Probe probe;
   private final Map<Member, ProcessHandle> started = new LinkedHashMap<>();
   private final Map<Member, ProcessHandle> restarted = new LinkedHashMap<>();
+  /** Where the output of each started process begins. */
+  private final Map<Member, Long> logOffsets = new LinkedHashMap<>();
   private final long deadline;
   private boolean kept;
   private boolean closed;
@@ -72,15 +73,24 @@ public final class Bringup implements AutoCloseable {
 
   private synchronized void startIfMissing(Member member) throws IOException {
     if (!closed && !hasStarted(member) && cluster.running(member).isEmpty()) {
-      started.put(member, cluster.start(member, description));
+      started.put(member, start(member));
     }
+  }
+
+  private ProcessHandle start(Member member) throws IOException {
+    Path log = cluster.dir().log(member);
+    long before = Files.exists(log) ? Files.size(log) : 0;
+    ProcessHandle process = cluster.start(member, description);
+    // A start rotates a long log.
+    logOffsets.put(member, Files.size(log) < before ? 0 : before);
+    return process;
   }
 
   /** The member ran before, so it keeps running even if a later step fails. */
   public void restart(Member.Fixed member) throws IOException, LocalTrouble, InterruptedException {
     progress.waiting("restarting " + member.name());
     cluster.stop(member, STOP_DEADLINE);
-    restarted.put(member, cluster.start(member, description));
+    restarted.put(member, start(member));
     await(member);
   }
 
@@ -143,10 +153,7 @@ public final class Bringup implements AutoCloseable {
   }
 
   private LocalTrouble trouble(Member member, String message) throws IOException {
-    List<String> details = new ArrayList<>();
-    details.add("the end of " + cluster.dir().log(member) + ":");
-    cluster.dir().tail(member, LOG_LINES).forEach(line -> details.add("  " + line));
-    return new LocalTrouble(message, details);
+    return StartFailure.of(message, cluster.dir().log(member), logOffsets.getOrDefault(member, 0L));
   }
 
   private static void pause() throws InterruptedException {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class RedisConnection implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int CONNECT_MS = 5_000;
+  /** A Redis server without TLS never answers the greeting. */
+  private static final int HANDSHAKE_MS = 10_000;
   private static final int LINE_MAX = 64 << 10;
   /** Before the text of a verbatim string stands what it is, such as txt: */
   private static final int VERBATIM_FORM = 4;
@@ -79,10 +82,11 @@ public final class RedisConnection implements AutoCloseable {
       // RFC 6761 reserves these names for loopback, but not every resolver knows them.
       String host = address.host().endsWith(".localhost") ? "localhost" : address.host();
       socket.connect(new InetSocketAddress(host, address.port()), CONNECT_MS);
-      socket.setSoTimeout(Math.toIntExact(replyTimeout.toMillis()));
       if (address.tls()) {
+        socket.setSoTimeout(HANDSHAKE_MS);
         socket = encrypted(socket, address, trust);
       }
+      socket.setSoTimeout(Math.toIntExact(replyTimeout.toMillis()));
       return new RedisConnection(socket);
     } catch (IOException trouble) {
       socket.close();
@@ -103,7 +107,18 @@ public final class RedisConnection implements AutoCloseable {
     SSLParameters parameters = socket.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     socket.setSSLParameters(parameters);
-    socket.startHandshake();
+    try {
+      socket.startHandshake();
+    } catch (SocketTimeoutException silent) {
+      throw new IOException("it does not answer the TLS handshake; if that port has no TLS, write redis://",
+          silent);
+    } catch (SSLException refused) {
+      // The JDK has no exception of its own for an answer in plain text.
+      if (String.valueOf(refused.getMessage()).contains("nrecognized SSL message")) {
+        throw new IOException("that port does not use TLS; write redis://", refused);
+      }
+      throw refused;
+    }
     return socket;
   }
 
@@ -113,10 +128,12 @@ public final class RedisConnection implements AutoCloseable {
     if (password == null) {
       return;
     }
-    if (user == null) {
-      demand("AUTH", password);
-    } else {
-      demand("AUTH", user, password);
+    RedisReply reply = user == null ? call("AUTH", password) : call("AUTH", user, password);
+    if (reply.isError()) {
+      throw new RedisTrouble(reply.text() + (password.isEmpty() && user != null && user.contains("/")
+          ? " No password was given; a tenant's table needs its own, or that of tenant "
+              + user.substring(0, user.indexOf('/'))
+          : ""));
     }
   }
 

@@ -47,8 +47,15 @@ public final class StandaloneSettings {
   private final Settings given;
   private final ClusterDir dir;
   private final Ports ports;
+  private final int clientPort;
 
   StandaloneSettings(Settings given) {
+    this(given, given.get(PORT));
+  }
+
+  /** For a server whose Redis clients have a port apart from the others. */
+  public StandaloneSettings(Settings given, int clientPort) {
+    this.clientPort = clientPort;
     this.given = given;
     this.dir = new ClusterDir(given.get(DIR));
     this.ports = new Ports(given.get(PORT));
@@ -109,7 +116,7 @@ public final class StandaloneSettings {
     Member member = new Member.StorageNode(1);
     Map<String, Object> fixed = new TreeMap<>(
         Map.of("name", member.name(), "roles", "gateway,wal,storage", "dir", dir.data(member),
-            "port", ports.client(0), "peer-port", ports.peer(0), "admin-port", ports.admin(0), "service-port",
+            "port", clientPort, "peer-port", ports.peer(0), "admin-port", ports.admin(0), "service-port",
             ports.service(1),
             "raft-port", ports.raft(1), "manager", managerAddress(), "cluster-secret-file", dir.secret()));
     fixed.putAll(Map.of("object-store", store.location(dir), "s3-endpoint", store.s3Endpoint()));

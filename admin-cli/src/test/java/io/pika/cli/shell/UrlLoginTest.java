@@ -3,6 +3,9 @@ package io.pika.cli.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.cli.PikaCommand;
+import io.pika.cli.api.FakeManager;
+import io.pika.cli.command.ExitCode;
+import io.pika.cli.command.InProcessCli;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.redis.RedisAddress;
 import io.pika.cli.show.Screen;
@@ -10,10 +13,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,5 +59,30 @@ final class UrlLoginTest {
   void anImportCheckpointTellsTenantsApart() {
     assertThat(RedisAddress.parse("redis://acme:secret@host/3").identity()).doesNotContain("secret")
         .isNotEqualTo(RedisAddress.parse("redis://beta:secret@host/3").identity());
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      changes acme/db0                       | false | the password of tenant acme;
+      export acme/db0 OUT                    | false | the password of tenant acme;
+      table restore-keys acme/db0 * --at 1m  | false | the password of tenant acme;
+      changes acme/db0                       | true  | the password of table acme/db0;
+      changes acme/db0 --user app            | false | the password of user app of table acme/db0;
+      """)
+  void aMissingPasswordIsAskedForByItsOwner(String line, boolean hasOwn, String expected,
+      @TempDir Path directory)
+      throws IOException {
+    try (FakeNode node = new FakeNode(); FakeManager manager = new FakeManager()) {
+      manager.otherwise = """
+          {"id": 1, "name": "acme/db0", "tenant": "acme", "password": %s,
+           "nodes": [{"id": 1, "state": "alive", "host": "127.0.0.1", "clientPort": %d}]}""".formatted(hasOwn,
+          node.address().port());
+      StringWriter err = new StringWriter();
+
+      assertThat(new InProcessCli(Map.of("PIKA_MANAGER", manager.url()), directory, new StringWriter(), err)
+          .run(line.replace("OUT", directory.resolve("out.rdb").toString()).split(" ", -1)))
+          .isEqualTo(ExitCode.NOT_PERMITTED);
+      assertThat(err.toString()).contains(expected);
+    }
   }
 }

@@ -15,16 +15,21 @@ public final class LogTail {
 
   /** At most that many lines, and at most the last mebibyte. */
   public static List<String> read(Path file, int lines) throws IOException {
+    return read(file, 0, lines);
+  }
+
+  /** The same, of what follows the offset of a line. */
+  public static List<String> read(Path file, long offset, int lines) throws IOException {
     if (!Files.exists(file)) {
       return List.of();
     }
     try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
-      long from = Math.max(0, log.length() - MAX_BYTES);
+      long from = Math.max(Math.min(offset, log.length()), log.length() - MAX_BYTES);
       byte[] end = new byte[(int) (log.length() - from)];
       log.seek(from);
       int read = Math.max(0, log.read(end));
       List<String> all = new String(end, 0, read, StandardCharsets.UTF_8).lines().toList();
-      int cutLine = from > 0 && !all.isEmpty() ? 1 : 0;
+      int cutLine = from > offset && !all.isEmpty() ? 1 : 0;
       return all.subList(Math.max(cutLine, all.size() - lines), all.size());
     }
   }

@@ -57,6 +57,7 @@ import io.pika.manager.rest.serverless.LayoutApi;
 import io.pika.manager.rest.serverless.ReshardApi;
 import io.pika.manager.rest.serverless.ScalingApi;
 import io.pika.manager.rest.serverless.ServerlessApi;
+import io.pika.manager.rest.serverless.TestBranchesApi;
 import io.pika.manager.rest.sso.IdentityProvider;
 import io.pika.manager.rest.sso.SignOnApi;
 import io.pika.manager.rest.table.RaftApi;
@@ -171,6 +172,7 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new LayoutApi().routes());
     all.addAll(new BranchesApi(passwords, channels, nowMs).routes());
     all.addAll(new ReshardApi(nowMs).routes());
+    all.addAll(new TestBranchesApi(passwords, random, nowMs).routes());
     all.addAll(new RecoveryApi(channels).routes());
     all.addAll(new MetadataRecoveryApi(channels, nowMs).routes());
     all.addAll(new BackupsApi(passwords, nowMs).routes());
@@ -223,7 +225,9 @@ public final class RestServer implements AutoCloseable {
     }
     config.routes.exception(ApiError.class, (error, context) -> answer(context, error));
     config.routes.exception(HttpResponseException.class, (error, context) -> {
-      if (error.getStatus() != 404 || !sendConsole(context)) {
+      if (MisdirectedCommands.matches(context)) {
+        MisdirectedCommands.answer(context, terms.get());
+      } else if (error.getStatus() != 404 || !sendConsole(context)) {
         answer(context, ofJavalin(error));
       }
     });

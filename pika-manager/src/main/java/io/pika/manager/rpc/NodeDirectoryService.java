@@ -195,7 +195,9 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
   /** The same directory started twice: whoever is alive at another address, or may still lead there, stays the node. */
   private static void refuseASecondOne(Term term, RegisterRequest request) {
     NodeRecord known = term.state().nodeOfStore(request.getStoreId());
-    if (known == null || isGone(term.reports().of(known.id()))) {
+    // A standalone server's node runs in this process, so it can come back on other ports at once.
+    if (known == null || isGone(term.reports().of(known.id()))
+        || !term.serverless().sharing().hasDedicatedNodes()) {
       return;
     }
     NodeInfo info = known.info();

@@ -217,6 +217,7 @@ final class TenantIsolationTest {
   /** Removes what is random: the end of a backup id, and ETags that are hashes. A counter in an ETag stays. */
   private static String normalize(String text) {
     return text.replaceAll("(\\d{8}-\\d{6})-\\p{XDigit}{8}", "$1").replaceAll("pikat?_[\\w-]+", "SECRET")
+        .replaceAll("test-\\p{XDigit}{12}", "test-RANDOM")
         .replaceAll("\"\\d{7,}\\\\?\"", "HASH");
   }
 

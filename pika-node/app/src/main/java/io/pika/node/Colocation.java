@@ -12,6 +12,7 @@ import io.pika.node.wal.LocalMembers;
 import io.pika.node.wal.server.WalServer;
 import io.pika.proxy.peer.PeerTransport;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** How a node reaches the other roles: over the network, or inside a standalone server, where they all run in one process. */
@@ -22,8 +23,10 @@ public final class Colocation {
   private final @Nullable EventLoopGroup peerLoops;
   private final @Nullable DiskReserve reserve;
   private final ColocatedCompute compute = new ColocatedCompute();
+  private final ClientPort clientPort = new ClientPort();
   private volatile LocalMembers wal = LocalMembers.NONE;
   private volatile @Nullable LocalStorage storage;
+  private volatile IntPredicate atRest = _ -> false;
   private volatile boolean computeRuns;
 
   private Colocation(RpcTransport rpc, @Nullable EventLoopGroup peerLoops, @Nullable DiskReserve reserve) {
@@ -40,6 +43,10 @@ public final class Colocation {
 
   public RpcTransport rpc() {
     return rpc;
+  }
+
+  public ClientPort clientPort() {
+    return clientPort;
   }
 
   @Nullable
@@ -66,7 +73,13 @@ public final class Colocation {
   void publish(StorageServer server) {
     if (rpc.isInProcess()) {
       storage = server.direct();
+      atRest = server::isAtRest;
     }
+  }
+
+  /** Whether a table is suspended, and this process's storage server has no upload, fold or merge left for it. */
+  public boolean isAtRest(int table) {
+    return atRest.test(table);
   }
 
   @Nullable

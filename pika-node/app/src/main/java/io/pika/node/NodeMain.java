@@ -407,7 +407,7 @@ public final class NodeMain implements AutoCloseable {
     }
     Listeners listeners = node.listeners;
     ClientTls tls = node.certificates.clients();
-    listen(NodeSettings.PORT, listeners.clients(), server::listen);
+    listen(NodeSettings.PORT, colocation.clientPort().offer(server, listeners.clients()), server::listen);
     listen(NodeSettings.TLS_PORT, listeners.encrypted(), each -> server.listen(each, tls));
     listen(NodeSettings.HTTP_PORT, listeners.http(),
         each -> server.listenForHttp(each, null, node.admin::isReady));

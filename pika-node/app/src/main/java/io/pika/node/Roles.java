@@ -189,6 +189,9 @@ final class Roles implements AutoCloseable {
   }
 
   void start(Node node) throws IOException, StartException, InterruptedException {
+    if (colocation.rpc().isInProcess()) {
+      node.control().runInManagerProcess();
+    }
     metrics.add(node.server().gatewayMetrics());
     metrics.add(node.server().accessMetrics());
     metrics.add(node.server().observerMetrics());
@@ -356,9 +359,6 @@ final class Roles implements AutoCloseable {
     closers.add(colocation.publish(node.server(), Objects.requireNonNull(capacity)));
     metrics.add(compute);
     node.control().reporting(heartbeat -> heartbeat.setIdleMs(compute.idleMs()));
-    if (colocation.rpc().isInProcess()) {
-      node.control().runInManagerProcess();
-    }
     closers.add(RehearsalNode.start(settings, parts, () -> {
       EncryptingWal.warmUp(keys);
       WarmUp.callServers(parts, storage);

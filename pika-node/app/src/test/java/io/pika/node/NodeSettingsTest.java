@@ -57,6 +57,8 @@ class NodeSettingsTest {
       cluster-ca-file:
       admin-token-file:
       require-password: no
+      implicit-tenant:
+      allowed-hosts:
       maxclients: 10000
       connection-rate-limit: 0
       timeout: 0

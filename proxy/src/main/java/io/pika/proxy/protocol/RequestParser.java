@@ -1,6 +1,7 @@
 package io.pika.proxy.protocol;
 
 import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public final class RequestParser {
   private static final long NO_LENGTH = Long.MIN_VALUE;
   /** Digits of a length that is read at once with its line. */
   private static final int SHORT_LENGTH = 4;
+  private static final byte[] HTTP_VERSION = "HTTP/1.1".getBytes(StandardCharsets.US_ASCII);
 
   /** Null: all requests stay in the buffer. */
   private final @Nullable ShortRequests shortRequests;
@@ -239,6 +241,9 @@ public final class RequestParser {
 
   /** An inline command. */
   private @Nullable Request nextLine(ByteBuf in) throws ProtocolException {
+    if (TlsHello.begins(in)) {
+      throw new ProtocolException("this port does not use TLS; connect with redis:// instead of rediss://");
+    }
     int lineEnd = findLineEnd(in, '\n', "too big inline request");
     if (lineEnd < 0) {
       return null;
@@ -250,8 +255,17 @@ public final class RequestParser {
     if (words.isEmpty()) {
       return null;
     }
+    if (isHttpRequestLine(words)) {
+      throw ProtocolException.httpRequest();
+    }
     skip(in);
     return Request.of(words.toArray(byte[][]::new));
+  }
+
+  /** Redis waits for the Host header. But a web page can choose the method, and {@code SET /key HTTP/1.1} would have run by then. */
+  private static boolean isHttpRequestLine(List<byte[]> words) {
+    return words.size() >= 3 && words.get(1).length > 0 && words.get(1)[0] == '/'
+        && Arrays.equals(words.getLast(), HTTP_VERSION);
   }
 
   /**

@@ -166,6 +166,17 @@ class RequestParserTest {
   }
 
   @Test
+  void aRequestLineDoesNotRunAsACommand() {
+    assertThatThrownBy(() -> parse("SET /key HTTP/1.1\r\n"))
+        .isInstanceOfSatisfying(ProtocolException.class, broken -> assertThat(broken.reply()).isNull());
+  }
+
+  @Test
+  void aTlsClientIsRefusedWithoutWaitingForALineEnd() {
+    assertThatThrownBy(() -> parse("\026\003\001\002\000\001")).hasMessageContaining("does not use TLS");
+  }
+
+  @Test
   void logsShowNoArguments() {
     assertThat(Request.of("SET", "secret", "value")).hasToString("set with 2 arguments");
   }

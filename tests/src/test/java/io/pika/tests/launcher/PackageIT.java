@@ -96,6 +96,13 @@ class PackageIT {
   }
 
   @Test
+  void devNeedsNoSetUpAndLeavesNothingBehind() throws Exception {
+    assertThat(installed.home().resolve("aot/pika-dev.aot")).exists();
+    DevServer.checkFirstUse(DevServer.withTemporaryFiles(pika));
+    assertThat(pika.dir()).doesNotExist();
+  }
+
+  @Test
   void quickStartWorks() throws Exception {
     Walkthrough page = new Walkthrough("docs/classic.md", pika, base);
     assertThat(page.runThrough("./pika up").out()).contains("redis-cli -p " + (base + 1));

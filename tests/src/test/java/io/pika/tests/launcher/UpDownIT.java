@@ -36,8 +36,8 @@ class UpDownIT {
     Files.writeString(settings, "# mine\nlogleval: debug\n");
     Run up = pika.run("up", "--nodes", "1", "--base-port", Integer.toString(base));
     assertThat(up.exitCode()).isEqualTo(1);
-    assertThat(up.err()).contains("node-1 ended while starting",
-        settings + ":2: there is no setting logleval; did you mean loglevel?");
+    assertThat(up.err()).contains("node-1 ended while starting: "
+        + settings + ":2: there is no setting logleval; did you mean loglevel?");
     assertThat(pika.run("status", "-o", "json").out()).doesNotContain("\"running\"");
 
     Files.writeString(settings, "loglevel: debug\n");

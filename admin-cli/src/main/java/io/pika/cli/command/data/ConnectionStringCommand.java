@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "connection-string", mixinStandardHelpOptions = true, description = {
-    "Print the URL with which an application connects to a table.",
+    "Print the URL with which an application connects to a table or a tenant.",
     "With --new-token, it prints environment variables with new credentials, which are shown only once."}, footer = {
         "",
         "Examples:", "  ./pika connection-string acme/shop",
@@ -30,7 +30,7 @@ public final class ConnectionStringCommand implements Callable<Integer> {
 
   @Mixin ManagerOptions manager = new ManagerOptions();
   @Mixin OutputOptions output = new OutputOptions();
-  @Parameters(paramLabel = "TABLE", description = "Name of the table, such as shop or acme/shop. tenant show has a tenant's URL.") String table = "";
+  @Parameters(paramLabel = "TABLE", description = "A table, such as shop or acme/shop; a tenant, such as acme; or one of its databases, such as acme/3.") String table = "";
   @Option(names = "--http", description = "Print the URL of the HTTP API.") boolean http;
   @Option(names = "--new-token", paramLabel = "NAME", description = "Create credentials for Redis clients and the HTTP API.")
   @Nullable String token;

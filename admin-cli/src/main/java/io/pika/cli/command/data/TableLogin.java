@@ -9,6 +9,8 @@ import io.pika.cli.redis.RedisReply;
 import io.pika.cli.shell.Conversation;
 import io.pika.cli.tenant.TenantOutput;
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.Tenant;
+import io.pika.core.model.TenantNames;
 import io.pika.core.text.SecretText;
 import io.pika.manager.rest.body.NodeBody;
 import io.pika.manager.rest.body.TableBody;
@@ -29,8 +31,10 @@ record TableLogin(Surroundings surroundings, ManagerOptions manager, LoginOption
    *
    * @param user the name for AUTH; null to send the password alone
    * @param database selected after AUTH; null if the user names the table
+   * @param owner whose password is needed, for messages
    */
-  private record Target(List<RedisAddress> nodes, @Nullable String user, @Nullable String database) {}
+  private record Target(List<RedisAddress> nodes, @Nullable String user, @Nullable String database,
+      String owner) {}
 
   /** Without a password, it tries the password file, the environment, the URL and then a prompt. */
   Conversation connect(@Nullable String password) throws IOException, InterruptedException, ApiException {
@@ -72,11 +76,14 @@ record TableLogin(Surroundings surroundings, ManagerOptions manager, LoginOption
       RedisAddress url = RedisAddress.parse(Objects.requireNonNullElse(options.node, table));
       boolean named = !isUrl() && !table.equals("default");
       if (options.user != null || (named && url.user() == null)) {
-        return new Target(List.of(url), RedisAddress.loginName(options.user, table), null);
+        return new Target(List.of(url), RedisAddress.loginName(options.user, table), null,
+            options.user == null && TenantNames.isQualified(table)
+                ? "tenant " + TenantNames.tenantOf(table) + " or " + name()
+                : name());
       }
       url = url.withDatabase(named ? table : null).withTenantLogin();
       return new Target(List.of(url), url.user() == null && url.database() == null ? "default" : url.user(),
-          url.database());
+          url.database(), url.user() == null ? name() : "user " + url.user());
     } catch (IllegalArgumentException wrong) {
       throw new ParameterException(manager.command.commandLine(),
           (isUrl() ? "" : "--node: ") + wrong.getMessage());
@@ -87,15 +94,19 @@ record TableLogin(Surroundings surroundings, ManagerOptions manager, LoginOption
     ManagerApi api = manager.api(surroundings);
     // A node does not tell which tables there are.
     TableBody found = api.get("/tables/" + ManagerApi.part(table), TableBody.class);
+    String tenant = TenantOutput.isTenantView(found) ? found.tenant() : TenantNames.tenantOf(found.name());
+    String owner = options.user != null || found.password() || tenant.equals(Tenant.DEFAULT.name())
+        ? name()
+        : "tenant " + tenant;
     if (!TenantOutput.isTenantView(found)) {
-      return new Target(nodes(api), RedisAddress.loginName(options.user, found.name()), null);
+      return new Target(nodes(api), RedisAddress.loginName(options.user, found.name()), null, owner);
     }
     String url = api.get("/tenants/" + ManagerApi.part(found.tenant())).path("url").asString("");
     if (url.isEmpty()) {
       throw new ApiException(ApiException.Kind.FAILED, "no node accepts clients");
     }
     return new Target(List.of(RedisAddress.parse(url).withPassword("")),
-        RedisAddress.loginName(options.user, found.tenant() + "/" + found.name()), null);
+        RedisAddress.loginName(options.user, found.tenant() + "/" + found.name()), null, owner);
   }
 
   /** Those that are alive first. */
@@ -125,27 +136,41 @@ record TableLogin(Surroundings surroundings, ManagerOptions manager, LoginOption
         ? authenticate(conversation, target, password.get())
         : enter(conversation, target);
     for (int attempt = 1; asksForPassword(reply) && password.isEmpty() && attempt <= ATTEMPTS; attempt++) {
-      String typed = surroundings.prompt().ask("Password of " + name() + ": ");
+      String typed = surroundings.prompt().ask("Password of " + target.owner() + ": ");
       if (typed == null) {
         throw new ApiException(ApiException.Kind.NOT_PERMITTED,
-            name() + " has a password; give it with --password-file or PIKA_TABLE_PASSWORD");
+            "this command logs in as a Redis client, and needs the password of " + target.owner()
+                + "; give it with --password-file or PIKA_TABLE_PASSWORD"
+                + (target.owner().startsWith("tenant ")
+                    ? ", or set a new one with ./pika tenant password"
+                    : ""));
       }
       reply = authenticate(conversation, target, SecretText.clean(typed, "the password"));
     }
     if (reply.isError()) {
-      throw new ApiException(ApiException.Kind.NOT_PERMITTED, name() + ": " + reply.text());
+      throw new ApiException(ApiException.Kind.NOT_PERMITTED, target.owner() + ": " + reply.text());
     }
   }
 
   /** Without a password, as far as that goes. */
   private RedisReply enter(Conversation conversation, Target target) throws IOException {
     String user = Objects.requireNonNullElse(target.user(), "default");
+    if (options.user == null && TenantNames.isQualified(user) && !user.contains("@")
+        && isInTenant(conversation, TenantNames.tenantOf(user))) {
+      return conversation.say("SELECT", TenantNames.localOf(user));
+    }
     // Without AUTH, SELECT would find a table of the default tenant.
     if (options.user != null || conversation.node().user() != null || user.contains("/")) {
       return new RedisReply.Err("NOAUTH");
     }
     String chosen = Objects.requireNonNullElse(target.database(), user);
     return chosen.equals("default") ? conversation.say("PING") : conversation.say("SELECT", chosen);
+  }
+
+  /** A server with an implicit tenant, such as that of pika dev, needs no login for it. */
+  private static boolean isInTenant(Conversation conversation, String tenant) throws IOException {
+    RedisReply info = conversation.say("CLIENT", "INFO");
+    return !info.isError() && List.of(info.text().split("\\s", -1)).contains("user=" + tenant);
   }
 
   private static RedisReply authenticate(Conversation conversation, Target target, String password)

@@ -17,12 +17,12 @@ import io.pika.manager.rest.view.Endpoint;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.request.TenantRequest;
-import io.pika.manager.state.rules.TenantTables;
 import io.pika.manager.state.table.Names;
 import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /** How applications reach a table, and the tokens that they log in with. A token is an ACL user with a generated password. */
@@ -47,18 +47,56 @@ public final class ConnectionApi {
 
   private static void show(Call call) {
     call.allowQuery();
-    TableRecord table = Lookup.table(call);
+    String name = tableName(call);
+    TenantRecord owner = ownerOfNewDatabase(call, name);
+    if (owner == null && !namesTenant(call)) {
+      TableRecord table = Lookup.table(call, name);
+      Endpoint endpoint = endpoint(call);
+      call.answer(200, view(endpoint, TenantNames.tenantOf(table.name())).put("url", endpoint.url(table)));
+      return;
+    }
+    String qualified = call.caller().qualify(name);
+    String tenant = TenantNames.tenantOf(qualified);
     Endpoint endpoint = endpoint(call);
-    call.answer(200, view(endpoint, table).put("url", endpoint.url(table)));
+    call.answer(200, view(endpoint, tenant).put("url", endpoint.tenantUrl(tenant)
+        + (namesTenant(call) ? "" : "/" + Lookup.databaseNumber(qualified).getAsInt())));
   }
 
-  private static Endpoint endpoint(Call call) {
+  private static boolean namesTenant(Call call) {
+    TenantRecord tenant = call.term().state().tenant(call.path("table"));
+    return tenant != null && tenant.id() != Tenant.DEFAULT_ID && call.caller().maySee(tenant.id());
+  }
+
+  /** A tenant's name stands for its database 0. */
+  private static String tableName(Call call) {
+    return namesTenant(call) ? call.path("table") + "/db0" : call.path("table");
+  }
+
+  /** Null unless the name is that of a numbered database which its first use has yet to create. */
+  private static @Nullable TenantRecord ownerOfNewDatabase(Call call, String given) {
+    if (given.matches("\\d+")) {
+      return null;
+    }
+    String name = call.caller().qualify(given);
+    OptionalInt number = Lookup.databaseNumber(name);
+    TenantRecord tenant = number.isPresent() ? call.term().state().tenant(TenantNames.tenantOf(name)) : null;
+    return tenant != null && tenant.id() != Tenant.DEFAULT_ID && call.caller().maySee(tenant.id())
+        && call.term().state().table(tenant.name() + "/db" + number.getAsInt()) == null ? tenant : null;
+  }
+
+  public static Endpoint endpoint(Call call) {
     return Endpoint.of(call.term()).orElseThrow(
         () -> new ApiError(503, "no_gateway", "the cluster has no gateway or data node", "see pika status"));
   }
 
-  private static ObjectNode view(Endpoint endpoint, TableRecord table) {
-    String tenant = TenantNames.tenantOf(table.name());
+  /** The addresses with a login, which only this response may contain. */
+  public static ObjectNode credentials(Endpoint endpoint, String tenant, String login, String password) {
+    return view(endpoint, tenant).put("user", login).put("password", password)
+        .put("token", new LoginToken(login, Bytes.of(password)).encode())
+        .put("url", endpoint.url(tenant, login, password));
+  }
+
+  private static ObjectNode view(Endpoint endpoint, String tenant) {
     ObjectNode json = Call.object().put("host", endpoint.host(tenant))
         .put("port", endpoint.announced().getPort())
         .put("tls", endpoint.announced().getTls())
@@ -68,15 +106,15 @@ public final class ConnectionApi {
   }
 
   /** A tenant's databases are created on first use, and an application's first use needs the token. */
-  private static void createDatabaseIfNew(Call call) throws InterruptedException {
-    String name = call.caller().qualify(call.path("table"));
-    OptionalInt number = TenantTables.numberInName(name);
-    TenantRecord tenant = number.isPresent() ? call.term().state().tenant(TenantNames.tenantOf(name)) : null;
-    if (tenant != null && call.caller().maySee(tenant.id()) && call.term().state().table(name) == null) {
-      StateChanges.decide(call,
-          new TenantRequest.CreateDatabase(tenant.id(), number.getAsInt(),
-              call.term().serverless().backends()));
+  private static TableRecord createDatabaseIfNew(Call call) throws InterruptedException {
+    String name = tableName(call);
+    TenantRecord tenant = ownerOfNewDatabase(call, name);
+    if (tenant != null) {
+      StateChanges.decide(call, new TenantRequest.CreateDatabase(tenant.id(),
+          Lookup.databaseNumber(call.caller().qualify(name)).getAsInt(),
+          call.term().serverless().backends()));
     }
+    return Lookup.table(call, name);
   }
 
   private void createToken(Call call) throws InterruptedException {
@@ -89,8 +127,7 @@ public final class ConnectionApi {
       throw ApiError.badRequest("invalid_name", "invalid token name", Names.RULE + "; default is reserved");
     }
     Endpoint endpoint = endpoint(call);
-    createDatabaseIfNew(call);
-    TableRecord table = Lookup.table(call);
+    TableRecord table = createDatabaseIfNew(call);
     String password = passwords.generate().password();
     UsersApi.create(call, table, name, new StoredUser(true, false, List.of(passwords.hashOfUser(password)),
         Stream.of((readOnly ? READ_ONLY : READ_WRITE).split(" ", -1)).map(Bytes::of).toList()));
@@ -99,8 +136,6 @@ public final class ConnectionApi {
         ? LoginToken.userOf(null, name, table.name())
         : LoginToken.userOf(tenant, name, Integer.toString(table.database()));
     call.answer(201,
-        view(endpoint, table).put("name", name).put("readOnly", readOnly).put("user", login)
-            .put("password", password).put("token", new LoginToken(login, Bytes.of(password)).encode())
-            .put("url", endpoint.url(tenant, login, password)));
+        credentials(endpoint, tenant, login, password).put("name", name).put("readOnly", readOnly));
   }
 }

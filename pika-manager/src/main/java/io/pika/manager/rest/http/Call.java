@@ -124,6 +124,12 @@ public final class Call {
     return fields(bytes(maxBytes));
   }
 
+  /** An empty body has no fields. */
+  public JsonFields optionalBody() {
+    byte[] bytes = bytes(MAX_BODY_BYTES);
+    return bytes.length == 0 ? new JsonFields(object()) : fields(bytes);
+  }
+
   private byte[] bytes(int maxBytes) {
     byte[] bytes;
     try (InputStream in = exchange.body()) {

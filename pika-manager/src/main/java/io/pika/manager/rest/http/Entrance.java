@@ -2,6 +2,7 @@ package io.pika.manager.rest.http;
 
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
+import io.pika.core.net.AllowedHosts;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.server.Connector;
@@ -20,11 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param port 0: any free one
  * @param tls null: plain HTTP
  */
-public record Entrance(String host, int port, @Nullable SSLContext tls, Way way) {
+public record Entrance(String host, int port, @Nullable SSLContext tls, Way way, AllowedHosts hosts) {
   private static final String ADDRESS = "caller-address";
   private static final String SECURE = "caller-came-by-tls";
   private static final Pattern IP = Pattern.compile("[0-9a-fA-F.:]{2,45}");
   private static final int IDLE_TIMEOUT_MS = 75_000;
+
+  public Entrance(String host, int port, @Nullable SSLContext tls, Way way) {
+    this(host, port, tls, way, AllowedHosts.ANY);
+  }
 
   /** Whether something is in between. */
   public enum Way {
@@ -73,6 +78,10 @@ public record Entrance(String host, int port, @Nullable SSLContext tls, Way way)
     }
     context.attribute(ADDRESS, address);
     context.attribute(SECURE, secure);
+    String refusal = hosts.refusal(context.header("Host"), context.header("Origin"));
+    if (refusal != null) {
+      throw new ApiError(403, "host_not_allowed", refusal, "add the name to that setting if it is yours");
+    }
   }
 
   public static String address(Context context) {

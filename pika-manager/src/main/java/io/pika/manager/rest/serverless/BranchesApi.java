@@ -200,7 +200,7 @@ public final class BranchesApi {
     call.answer(200, json);
   }
 
-  private static TableRecord source(Call call) {
+  static TableRecord source(Call call) {
     return checked(Lookup.table(call));
   }
 

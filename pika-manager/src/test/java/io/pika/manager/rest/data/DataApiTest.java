@@ -8,6 +8,7 @@ import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.manager.rest.TenantFixture;
 import io.pika.manager.state.access.Role;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,42 @@ class DataApiTest {
         .isEqualTo("acme/web@16");
     assertThat(acme.get("/tables/orders/users").toString()).contains("web").doesNotContain(password);
     acme.refused("POST", "/tables/orders/access-tokens", "{'name':'web'}", "user_exists");
+  }
+
+  @Test
+  void aTenantAndItsDatabaseNumbersHaveConnectionDetails() throws Exception {
+    for (TenantFixture.Client client : List.of(cluster.operator, acme)) {
+      String url = client.get("/tenants/acme").path("url").asString();
+      assertThat(client.get("/tables/acme/connection").path("url").asString()).isEqualTo(url);
+      assertThat(client.get("/tables/acme%2F3/connection").path("url").asString()).isEqualTo(url + "/3");
+      assertThat(client.get("/tables/acme%2Fdb3/connection").path("url").asString()).isEqualTo(url + "/3");
+      assertThat(client.get("/tables/acme%2F16").path("name").asString()).endsWith("orders");
+      client.refused("GET", "/tables/acme%2F99/connection", "", "table_not_found");
+    }
+    assertThat(cluster.operator.call("GET", "/tables/acme", "").json().path("hint").asString())
+        .contains("is a tenant");
+    assertThat(cluster.operator.call("GET", "/tables/acme%2F3", "").json().path("hint").asString())
+        .contains("first command");
+    assertThat(cluster.operator.ok("POST", "/tables/acme%2F3/access-tokens", "{'name':'web'}").path("user")
+        .asString())
+        .isEqualTo("acme/web@3");
+  }
+
+  @Test
+  void aTestBranchIsReadyWithItsOwnPasswordAndExpires() throws Exception {
+    JsonNode branch = acme.call("POST", "/tables/orders/test-branches", "").json();
+
+    String name = branch.path("name").asString();
+    assertThat(branch.path("url").asString())
+        .startsWith("redis://acme%2F" + name + ":" + branch.path("password").asString() + "@");
+    assertThat(Instant.parse(branch.path("expiresAt").asString()).toEpochMilli())
+        .isEqualTo(cluster.server.nowMs.get() + 600_000);
+    JsonNode table = acme.get("/tables/" + name);
+    assertThat(table.path("state").asString()).isEqualTo("ready");
+    assertThat(table.path("password").asBoolean()).isTrue();
+    assertThat(table.findValuesAsString("expiresAt")).containsExactly(branch.path("expiresAt").asString());
+    acme.refused("POST", "/tables/orders/test-branches", "{'ttl':'never'}", "invalid_field");
+    acme.refused("POST", "/tables/shop/test-branches", "", "table_not_found");
   }
 
   @Test

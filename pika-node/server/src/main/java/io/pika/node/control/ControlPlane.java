@@ -43,6 +43,8 @@ import org.slf4j.LoggerFactory;
 public final class ControlPlane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
+  /** A heartbeat reports on every awake table, so early ones are further apart with more tables. */
+  private static final int TABLES_PER_PAUSE_MS = 20;
 
   private final Topology topology;
   private final ManagerClient manager;
@@ -236,9 +238,13 @@ public final class ControlPlane implements AutoCloseable {
     membership.onWalTransfers(listener);
   }
 
-  /** The manager then expects no regular heartbeats from a compute node. */
+  /**
+   * The manager then expects no regular heartbeats from a compute node. And a heartbeat needs no network, so it confirms each change of
+   * the topology early: jobs such as a branch wait for that twice.
+   */
   public void runInManagerProcess() {
     membership.runInManagerProcess();
+    keeper.whenDurable(() -> membership.heartbeatAfter(topology.tables().size() / TABLES_PER_PAUSE_MS));
   }
 
   /** Does not wait for it. */

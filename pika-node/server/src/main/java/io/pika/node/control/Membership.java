@@ -21,9 +21,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -80,6 +82,9 @@ public final class Membership implements AutoCloseable {
   private final Semaphore news = new Semaphore(0);
   private final Semaphore urgent = new Semaphore(0);
   private final Lifecycle lifecycle = new Lifecycle(this::heartbeatNow);
+  private final AtomicBoolean isScheduled = new AtomicBoolean();
+  /** When the last heartbeat began. */
+  private volatile long beganNanos;
   private volatile int heartbeatMs = 1_000;
   /** Until the next heartbeat, after one that was answered. */
   private volatile long pauseMs = heartbeatMs;
@@ -106,6 +111,7 @@ public final class Membership implements AutoCloseable {
     this.facts = facts;
     this.startedAtMs = startedAtMs;
     this.nanoTime = nanoTime;
+    this.beganNanos = nanoTime.getAsLong();
   }
 
   /**
@@ -219,6 +225,19 @@ public final class Membership implements AutoCloseable {
     news.release();
   }
 
+  /** Sends the next heartbeat when this long has passed since the last one, unless it is due earlier. Any thread. */
+  void heartbeatAfter(long gapMs) {
+    long waitMs = gapMs - TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - beganNanos);
+    if (waitMs <= 0) {
+      heartbeatNow();
+    } else if (waitMs < heartbeatMs && isScheduled.compareAndSet(false, true)) {
+      CompletableFuture.delayedExecutor(waitMs, TimeUnit.MILLISECONDS, Runnable::run).execute(() -> {
+        isScheduled.set(false);
+        heartbeatNow();
+      });
+    }
+  }
+
   Lifecycle lifecycle() {
     return lifecycle;
   }
@@ -284,6 +303,7 @@ public final class Membership implements AutoCloseable {
 
   private boolean beat() {
     long sentAt = nanoTime.getAsLong();
+    beganNanos = sentAt;
     try {
       HeartbeatRequest sent = heartbeat();
       HeartbeatReply reply = manager.heartbeat(sent, heartbeatTimeout(sent.getTimeoutExtensionMs()));

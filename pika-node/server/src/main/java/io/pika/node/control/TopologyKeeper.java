@@ -28,11 +28,17 @@ final class TopologyKeeper {
   private final TimedWriter writer = new TimedWriter("topology-writer", TimeoutClock.system());
   private volatile boolean lastWriteFailed;
   private volatile @Nullable String trouble;
+  private volatile Runnable whenDurable = () -> {};
 
   TopologyKeeper(Topology topology, TopologyCache cache) {
     this.topology = topology;
     this.cache = cache;
     cache.load().forEach(this::saw);
+  }
+
+  /** The action runs after each rise of {@link #durableVersion}, on any thread. It must not block. */
+  void whenDurable(Runnable action) {
+    whenDurable = action;
   }
 
   /** Applies what is on disk; false when there is nothing. */
@@ -95,6 +101,7 @@ final class TopologyKeeper {
   private void write(TopologyChange change) {
     if (!cache.isPersistent()) {
       durableVersion = topology.version();
+      whenDurable.run();
       return;
     }
     if (writer.isStalled()) {
@@ -120,6 +127,7 @@ final class TopologyKeeper {
       lastWriteFailed = false;
       durableVersion = version;
       trouble = null;
+      whenDurable.run();
     } catch (IOException | RuntimeException | OutOfMemoryError failure) {
       lastWriteFailed = true;
       if (trouble == null) {

@@ -48,7 +48,8 @@ final class ClientAccess implements MeterBinder {
   ClientAccess(ServerParts parts, TableUsers users, Executor hashing, Statistics statistics,
       Subscriptions subscriptions, AclLog log) {
     Ticker clock = parts.nanoTime()::getAsLong;
-    tables = new TableAccess(parts.topology(), users, parts.settings().get(NodeSettings.REQUIRE_PASSWORD));
+    tables = new TableAccess(parts.topology(), users, parts.settings().get(NodeSettings.REQUIRE_PASSWORD),
+        parts.settings().get(NodeSettings.IMPLICIT_TENANT));
     quotas = new ConnectionQuotas(parts.topology(), () -> parts.settings().get(NodeSettings.MAXCLIENTS));
     guard = new ConnectionGuard(parts.settings(), clock);
     connections = new ClientConnections(parts.settings().get(NodeSettings.MAXCLIENTS), guard, quotas,

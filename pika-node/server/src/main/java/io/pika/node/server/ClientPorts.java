@@ -1,12 +1,15 @@
 package io.pika.node.server;
 
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import io.pika.core.net.AllowedHosts;
 import io.pika.node.engine.executor.Workers;
 import io.pika.node.gateway.region.Relays;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.ClientServer;
 import io.pika.node.server.connection.ClientTls;
 import io.pika.node.server.connection.ServerContext;
+import io.pika.node.server.handler.LoginCommands;
 import io.pika.node.server.http.ConsoleCommands;
 import io.pika.node.server.http.HttpApi;
 import io.pika.node.server.spi.ServerParts;
@@ -28,10 +31,14 @@ final class ClientPorts {
   private final Function<Channel, ClientConnection> accept;
 
   /** Redis clients may also arrive through the gateway of another region. */
-  private record Resp(Relays relays) implements ClientServer.Protocol {
+  private record Resp(Relays relays, LoginCommands login) implements ClientServer.Protocol {
     @Override
     public void addHandlers(ClientConnection client) {
       relays.accept(client.channel(), client.session()::relayedFor);
+      // Over TLS, the handshake may still name another tenant.
+      if (client.channel().pipeline().get(SslHandler.class) == null) {
+        login.enterWithoutLogin(client);
+      }
     }
 
     @Override
@@ -47,9 +54,9 @@ final class ClientPorts {
     this.server = new ClientServer(parts.transport().group(), context,
         parts.settings().get(NodeSettings.TENANT_DOMAIN),
         admission.balancers);
-    this.resp = new Resp(admission.relays);
+    this.resp = new Resp(admission.relays, admission.login);
     this.http = new HttpApi(context.dispatcher()::admits, parts.topology(), context.memory(), json,
-        parts.nanoTime());
+        parts.nanoTime(), AllowedHosts.parse(parts.settings().get(NodeSettings.ALLOWED_HOSTS)));
     this.console = new ConsoleCommands(accept, admission.login::enterForManager, http);
   }
 

@@ -1,6 +1,7 @@
 package io.pika.node.settings;
 
 import io.pika.core.model.NodeProfile;
+import io.pika.core.net.AllowedHosts;
 import io.pika.core.net.Cidr;
 import io.pika.core.settings.HostPort;
 import io.pika.core.settings.NodeMemory;
@@ -120,6 +121,11 @@ public final class NodeSettings {
       "File with the bearer token that /metrics and /health require. Optional on loopback.");
   public static final Setting<Boolean> REQUIRE_PASSWORD = Setting.bool("require-password", false,
       "Serve only tables that have a password. Otherwise loopback clients can use tables without one.");
+  public static final Setting<String> IMPLICIT_TENANT = Setting.string("implicit-tenant", "",
+      "Tenant of Redis clients that send no user name. Loopback clients of port get all its data without a password, unless require-password is set.")
+      .check(name -> name.matches("[a-z0-9-]{0,63}") && !name.equals("default"), "the name of a tenant")
+      .since("0.4");
+  public static final Setting<String> ALLOWED_HOSTS = AllowedHosts.SETTING;
 
   public static final Setting<Integer> MAXCLIENTS = Setting.integer("maxclients", 10_000,
       "Maximum number of client connections.").between("1", "1000000").changeable();
@@ -322,7 +328,7 @@ public final class NodeSettings {
       CLUSTER_SECRET_FILE,
       COMPUTE_TICKET_FILE,
       CLUSTER_CERT_FILE, CLUSTER_KEY_FILE, CLUSTER_CA_FILE, ADMIN_TOKEN_FILE,
-      REQUIRE_PASSWORD,
+      REQUIRE_PASSWORD, IMPLICIT_TENANT, ALLOWED_HOSTS,
       MAXCLIENTS, CONNECTION_RATE_LIMIT, TIMEOUT, TCP_KEEPALIVE, TCP_BACKLOG, IO_THREADS, IO_URING,
       LONG_COMMAND_THREADS,
       LONG_COMMAND_QUEUE,

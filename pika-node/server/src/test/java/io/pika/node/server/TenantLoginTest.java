@@ -14,6 +14,7 @@ import io.pika.core.topology.TopologyChange;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.server.connection.ClientTls;
 import io.pika.testkit.tls.TestCertificate;
+import io.pika.testkit.wire.HttpSocket;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import java.io.IOException;
@@ -116,6 +117,50 @@ class TenantLoginTest {
       change.run();
       return true;
     });
+  }
+
+  @Test
+  void aPasswordWithoutItsTenantIsToldThatTheUserNameIsTheTenant() throws IOException {
+    for (String login : List.of("AUTH pw", "AUTH default pw", "HELLO 3 AUTH default pw")) {
+      assertThat(last(node.connect(), login, "GET k")).startsWith("NOAUTH")
+          .contains("The user name is the tenant");
+      assertThat(last(node.connect(), login, "SELECT 3")).startsWith("WRONGPASS")
+          .contains("redis://TENANT:PASSWORD@host/N").doesNotContain("table create");
+    }
+  }
+
+  private void restartWith(Path directory, String... assignments) throws Exception {
+    node.close();
+    node = new ServedNode(directory, FsyncMode.NO, assignments).finalized();
+    put(tenant(ACME, "acme", HASH, 0));
+    put(tenant(GLOBEX, "globex", ServedNode.hash("other"), 0));
+    node.databases = this::create;
+  }
+
+  @Test
+  void theImplicitTenantNeedsNoLoginUntilOneFails(@TempDir Path directory) throws Exception {
+    restartWith(directory, "implicit-tenant=acme");
+    assertThat(all(node.connect(), "SET k 0", "SELECT 3", "SET k 3", "RESET", "GET k")).containsExactly("OK",
+        "OK", "OK",
+        "RESET", "0");
+    assertThat(last(node.connect(), "AUTH acme/expired pw2", "SET k 1")).startsWith("NOAUTH");
+    assertThat(last(node.connect(), "AUTH globex other", "DBSIZE")).isEqualTo("0");
+    assertThat(last(node.connect(), "AUTH wrong", "AUTH pw", "GET k")).isEqualTo("0");
+    try (HttpSocket http = new HttpSocket(node.listenForHttp())) {
+      assertThat(http.call("pw", "/get/k", "")).isEqualTo("200 {'result':'0'}");
+      assertThat(http.call("wrong", "/get/k", "")).startsWith("401").contains("must name the user");
+    }
+    put(tenant(ACME, "acme", HASH, 0, "192.0.2.0/24"));
+    assertThat(last(node.connect(), "EXISTS k")).as("on the table default").isEqualTo("0");
+  }
+
+  @Test
+  void withRequirePasswordTheImplicitTenantNeedsOnlyItsPassword(@TempDir Path directory) throws Exception {
+    restartWith(directory, "implicit-tenant=acme", "require-password=yes");
+    assertThat(last(node.connect(), "SET k 0")).startsWith("NOAUTH");
+    assertThat(last(node.connect(), "AUTH other")).startsWith("WRONGPASS");
+    assertThat(all(node.connect(), "AUTH pw", "SELECT 3", "SET k 3")).containsOnly("OK");
+    assertThat(last(node.connect(), "AUTH pw", "RESET", "GET k")).startsWith("NOAUTH");
   }
 
   @Test

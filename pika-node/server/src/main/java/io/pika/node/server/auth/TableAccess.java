@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class TableAccess {
   public static final Reply.Err NO_AUTH = Reply.error("NOAUTH Authentication required.");
   private static final Reply.Err UNPROVEN = Reply
-      .error("NOAUTH The password was kept for the next SELECT; select the table that it belongs to.");
+      .error("NOAUTH the login opened no table. The user name is the tenant or the table: connect as"
+          + " redis://TENANT:PASSWORD@host. A password without such a name only applies to the next SELECT");
   private static final Reply.Err NOT_ALLOWED = Reply
       .error("NOPERM your address is not in the tenant's allow list");
   private static final Reply.Err DROPPED = Reply.error("ERR this table was dropped; select another one");
@@ -33,10 +34,15 @@ public final class TableAccess {
   private final Topology topology;
   private final TableUsers users;
   private final boolean requirePassword;
+  private final String implicitTenant;
   private final LongAdder addressDenials = new LongAdder();
 
-  /** @param requirePassword tables without a password are served to nobody; else to clients on this machine */
-  public TableAccess(Topology topology, TableUsers users, boolean requirePassword) {
+  /**
+   * @param requirePassword tables without a password are served to nobody; else to clients on this machine
+   * @param implicitTenant the tenant of clients that name none; empty for the default tenant
+   */
+  public TableAccess(Topology topology, TableUsers users, boolean requirePassword, String implicitTenant) {
+    this.implicitTenant = implicitTenant;
     this.topology = topology;
     this.users = users;
     this.requirePassword = requirePassword;
@@ -113,6 +119,16 @@ public final class TableAccess {
 
   public boolean servesOpenTables(Session session) {
     return session.isTrusted() || (session.isLoopback() && !requirePassword);
+  }
+
+  /** Empty if there is none. */
+  public String implicitTenant() {
+    return implicitTenant;
+  }
+
+  /** The tenant that the session may enter without a password, if any. */
+  public @Nullable Tenant openTenant(Session session) {
+    return implicitTenant.isEmpty() || !servesOpenTables(session) ? null : tenant(implicitTenant);
   }
 
   /** A table that is being dropped is not there any more, and a view never is. */

@@ -4,6 +4,7 @@ import io.pika.core.bytes.Bytes;
 import io.pika.core.model.LoginToken;
 import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
+import io.pika.node.gateway.region.Translator;
 import io.pika.node.server.auth.AclLog;
 import io.pika.node.server.auth.LoginChecks;
 import io.pika.node.server.auth.LoginNames;
@@ -39,9 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class LoginCommands {
   private static final Reply.Err WRONG_PASSWORD = Reply
       .error("WRONGPASS invalid username-password pair or user is disabled.");
-  private static final String SELECT_HINT = ". Each database is a table: find its index with 'pika table"
-      + " list' or add one with 'pika table create', and give its password. The connection stays on its"
-      + " current table";
+  private static final String SELECT_HINT = ". Databases 0 to 15 belong to a tenant, whose name is the user"
+      + " name: connect as redis://TENANT:PASSWORD@host/N. Any other table needs its own password. The"
+      + " connection stays on its current table";
   private static final Reply.Err NO_TABLE = Reply
       .error("WRONGPASS the table does not exist, or the password given to AUTH is wrong for it"
           + SELECT_HINT);
@@ -103,10 +104,30 @@ public final class LoginCommands {
 
   /** @param done told on the connection's event loop, with an error or null */
   private void login(ClientConnection connection, Credentials given, Consumer<Reply.@Nullable Err> done) {
-    if (given.user.equals(TableUsers.DEFAULT) && TableAccess.usesDefaultTenant(connection.session())) {
+    Session session = connection.session();
+    boolean namesNobody = given.user.equals(TableUsers.DEFAULT) && TableAccess.usesDefaultTenant(session);
+    if (namesNobody && access.implicitTenant().isEmpty()) {
       loginToCurrentTable(connection, given.password, done);
-    } else {
-      loginTo(connection, given, done);
+      return;
+    }
+    loginTo(connection, namesNobody ? new Credentials(access.implicitTenant(), given.password) : given,
+        error -> {
+          // Some clients go on after a failed login. What they meant for a branch must not change the open databases.
+          Tenant open = error == null ? null : access.openTenant(session);
+          if (open != null && open.id() == session.tenant() && session.ownerHash() != null) {
+            session.lock();
+          }
+          done.accept(error);
+        });
+  }
+
+  /** Puts a new or reset connection on database 0 of the implicit tenant, if it needs no password for that. */
+  public void enterWithoutLogin(ClientConnection connection) {
+    Session session = connection.session();
+    Tenant open = access.openTenant(session);
+    if (open != null && session.serverName() == null && session.isAllowedBy(open)
+        && connection.channel().pipeline().get(Translator.class) == null) {
+      var _ = moves.enterTenant(connection, open, "0", null);
     }
   }
 
@@ -470,6 +491,7 @@ public final class LoginCommands {
 
   public void reset(ClientConnection connection, Request request, PendingReply reply) {
     moves.reset(connection);
+    enterWithoutLogin(connection);
     reply.complete(Reply.simple("RESET"));
   }
 }

@@ -154,6 +154,7 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
         throw undecodable(part.decoderResult().cause());
       }
       if (state != State.CLOSING && part instanceof HttpRequest head) {
+        api.checkHosts(head.headers());
         begin(new Exchange(head));
       }
       if (state == State.BODY && exchange != null && part instanceof HttpContent content) {
@@ -420,7 +421,7 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
   }
 
   /** Answers, and takes no more requests. An event stream has no way to report an error. */
-  private void abort(Response response) {
+  void abort(Response response) {
     isLast = true;
     if (state == State.STREAMING) {
       closeNow();

@@ -2,6 +2,7 @@ package io.pika.node.server.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.LoginToken;
 import io.pika.core.model.ReadConsistency;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
@@ -61,11 +62,13 @@ final class TokenLogin {
   private @Nullable HttpError conclude(Bytes token, List<byte[]> replies) {
     String error = replies.stream().filter(Resp::isError).map(Resp::text).findFirst().orElse(null);
     if (error != null) {
-      return error.startsWith("WRONGPASS invalid") ? wrongToken() : new HttpError(statusOf(error), error);
+      return error.startsWith("WRONGPASS invalid")
+          ? wrongToken(token)
+          : new HttpError(statusOf(error), error);
     }
     // AUTH accepts a wrong password that could be meant for the next SELECT.
     if (connection.session().isUnproven()) {
-      return wrongToken();
+      return wrongToken(token);
     }
     current = token;
     acceptedBy = admits.test(connection.session()) ? aclUser() : null;
@@ -83,8 +86,11 @@ final class TokenLogin {
         : HttpResponseStatus.SERVICE_UNAVAILABLE;
   }
 
-  private static HttpError wrongToken() {
-    return new HttpError(HttpResponseStatus.UNAUTHORIZED, "WRONGPASS the token is invalid or was revoked");
+  private static HttpError wrongToken(Bytes token) {
+    return new HttpError(HttpResponseStatus.UNAUTHORIZED, LoginToken.decode(token.array()).isPresent()
+        ? "WRONGPASS the token is invalid or was revoked"
+        : "WRONGPASS the token is invalid: it must name the user, as those of pika connection-string --new-token do."
+            + " A password or a token of the console does not");
   }
 
   /** Up to date after {@link #admits} has run. */

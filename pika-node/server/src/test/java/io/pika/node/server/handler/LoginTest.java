@@ -217,11 +217,11 @@ class LoginTest {
   @Test
   void aMissingDatabaseIndexSaysWhatToDo() throws Exception {
     assertThat(client.call("SELECT", "1").text()).startsWith("ERR DB index is out of range")
-        .contains("pika table create")
+        .contains("redis://TENANT:PASSWORD@host/N")
         .isEqualTo(client.call("SELECT", "5").text());
     assertThat(client.call("CONFIG", "GET", "databases").items().getLast().text()).isEqualTo("1");
     RespConnection shopper = node.shopper();
-    assertThat(shopper.call("SELECT", "1").text()).startsWith("WRONGPASS").contains("pika table create");
+    assertThat(shopper.call("SELECT", "1").text()).startsWith("WRONGPASS").contains("needs its own password");
     assertThat(shopper.call("CONFIG", "GET", "databases").items().getLast().text()).isEqualTo("6");
   }
 }

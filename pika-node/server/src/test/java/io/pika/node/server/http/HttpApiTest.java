@@ -73,6 +73,12 @@ class HttpApiTest {
   }
 
   @Test
+  void aTlsClientIsRefusedAtItsFirstBytes() throws IOException {
+    assertThat(http.send(new byte[]{22, 3, 1, 2, 0, 1}).read().toString()).startsWith("400")
+        .contains("does not use TLS");
+  }
+
+  @Test
   void repliesCanBeBase64OrResp() throws IOException {
     assertThat(call("/set/k/%ff%00", "", BASE64)).isEqualTo("200 {'result':'OK'}");
     assertThat(

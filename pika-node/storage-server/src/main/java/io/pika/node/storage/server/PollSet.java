@@ -39,6 +39,10 @@ final class PollSet {
     return List.copyOf(due.values());
   }
 
+  synchronized boolean isDue(int table) {
+    return due.containsKey(table);
+  }
+
   /** Does nothing if the table was touched since it was listed. */
   synchronized void park(Due listed, long untilMs) {
     if (due.remove(listed.table, listed) && untilMs != NEVER) {

@@ -193,6 +193,11 @@ public final class StorageServer implements Role {
     return reads.direct();
   }
 
+  /** Whether a table is suspended, and has no upload, fold or merge left. */
+  public boolean isAtRest(int table) {
+    return tables.isAtRest(table);
+  }
+
   public HistoryService history() {
     return history;
   }

@@ -142,6 +142,17 @@ final class TableScheduler implements AutoCloseable {
     }
   }
 
+  /** Whether a suspended table has no upload, fold or merge left. */
+  synchronized boolean isAtRest(int id) {
+    Table table = assigned(id).orElse(null);
+    if (table == null || serverless(table).phase() != Serverless.Phase.SUSPENDED) {
+      return false;
+    }
+    TableWorker worker = workers.get(id);
+    return groups.values().stream().noneMatch(group -> group.tables.isDue(id))
+        && (worker == null || worker.isIdle(table));
+  }
+
   private boolean isServedByShared(Table table) {
     return table.state() == TableState.READY && serverless(table).phase() == Serverless.Phase.ACTIVE
         && pace.isShared(table.id());
