@@ -112,7 +112,7 @@ record TopPage(JsonNode picture, Order order) {
         alerts.isEmpty() ? "no alerts" : Cells.count(alerts.size(), "alerts")));
     lines.add(String.format(Locale.ROOT, "%,d ops/s, p50 %s ms, p99 %s ms, memory %s, disk %s",
         Math.round(cluster.traffic().operationsPerSecond()), millis(cluster.traffic().latencyP50Us()),
-        millis(cluster.traffic().latencyP99Us()), sum("memoryUsedBytes"), sum("diskUsedBytes")));
+        millis(cluster.traffic().latencyP99Us()), total(cluster.memoryUsedBytes(), "memoryUsedBytes"), total(cluster.diskUsedBytes(), "diskUsedBytes")));
     some(lines, ALERTS,
         alerts.stream().map(alert -> (alert.isError() ? "! " : "- ") + alert.text()).toList());
     some(lines, JOBS, Bodies.list(picture.path("jobs"), JobBody.class).stream().filter(job -> !job.isOver())
@@ -131,9 +131,10 @@ record TopPage(JsonNode picture, Order order) {
     return rows.valueStream().sorted(order.by(bytes)).toList();
   }
 
-  private String sum(String field) {
+  /** An older manager reports no totals. */
+  private String total(long reported, String field) {
     return Cells
-        .bytes(picture.path("nodes").valueStream().mapToLong(node -> node.path(field).asLong(0)).sum());
+        .bytes(reported > 0 ? reported : picture.path("nodes").valueStream().mapToLong(node -> node.path(field).asLong(0)).sum());
   }
 
   private static String cut(String line, int columns) {

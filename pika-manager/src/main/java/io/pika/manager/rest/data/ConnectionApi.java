@@ -52,13 +52,14 @@ public final class ConnectionApi {
     if (owner == null && !namesTenant(call)) {
       TableRecord table = Lookup.table(call, name);
       Endpoint endpoint = endpoint(call);
-      call.answer(200, view(endpoint, TenantNames.tenantOf(table.name())).put("url", endpoint.url(table)));
+      call.answer(200, view(endpoint, TenantNames.tenantOf(table.name())).put("url", endpoint.url(table))
+          .put("tokenScope", tokenScope(table)));
       return;
     }
     String qualified = call.caller().qualify(name);
     String tenant = TenantNames.tenantOf(qualified);
     Endpoint endpoint = endpoint(call);
-    call.answer(200, view(endpoint, tenant).put("url", endpoint.tenantUrl(tenant)
+    call.answer(200, view(endpoint, tenant).put("tokenScope", "databases").put("url", endpoint.tenantUrl(tenant)
         + (namesTenant(call) ? "" : "/" + Lookup.databaseNumber(qualified).getAsInt())));
   }
 
@@ -99,10 +100,13 @@ public final class ConnectionApi {
   private static ObjectNode view(Endpoint endpoint, String tenant) {
     ObjectNode json = Call.object().put("host", endpoint.host(tenant))
         .put("port", endpoint.announced().getPort())
-        .put("tls", endpoint.announced().getTls())
-        .put("tokenScope", table.details().tenancy().sharesServer() ? "databases" : "table");
+        .put("tls", endpoint.announced().getTls());
     endpoint.httpUrl(tenant).ifPresent(url -> json.put("httpUrl", url));
     return json;
+  }
+
+  private static String tokenScope(TableRecord table) {
+    return table.details().tenancy().sharesServer() ? "databases" : "table";
   }
 
   /** A tenant's databases are created on first use, and an application's first use needs the token. */
@@ -136,6 +140,6 @@ public final class ConnectionApi {
         ? LoginToken.userOf(null, name, table.name())
         : LoginToken.userOf(tenant, name, Integer.toString(table.database()));
     call.answer(201,
-        credentials(endpoint, tenant, login, password).put("name", name).put("readOnly", readOnly));
+        credentials(endpoint, tenant, login, password).put("name", name).put("readOnly", readOnly).put("tokenScope", tokenScope(table)));
   }
 }
