@@ -108,8 +108,9 @@ class DevBranchesIT {
       assertThat(client.call("GET", "key:" + far).text()).isEqualTo(value(far));
       assertThat(client.call("DBSIZE").number()).isEqualTo(KEYS - 1);
       assertThat(client.call("GET", "key:0").text()).isEqualTo("of " + number);
-      assertThat(client.call("SELECT", "db0").isError()).isTrue();
       if (number % 10 == 0) {
+        // A refused SELECT costs a slow password hash, and those run one at a time.
+        assertThat(client.call("SELECT", "db0").isError()).isTrue();
         assertThat(client.call("FLUSHALL")).isEqualTo(RespValue.OK);
       }
       return new Timing(urlNanos, replyNanos);
