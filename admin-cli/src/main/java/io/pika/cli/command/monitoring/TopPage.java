@@ -112,7 +112,8 @@ record TopPage(JsonNode picture, Order order) {
         alerts.isEmpty() ? "no alerts" : Cells.count(alerts.size(), "alerts")));
     lines.add(String.format(Locale.ROOT, "%,d ops/s, p50 %s ms, p99 %s ms, memory %s, disk %s",
         Math.round(cluster.traffic().operationsPerSecond()), millis(cluster.traffic().latencyP50Us()),
-        millis(cluster.traffic().latencyP99Us()), total(cluster.memoryUsedBytes(), "memoryUsedBytes"), total(cluster.diskUsedBytes(), "diskUsedBytes")));
+        millis(cluster.traffic().latencyP99Us()), total(cluster.memoryUsedBytes(), "memoryUsedBytes"),
+        total(cluster.diskUsedBytes(), "diskUsedBytes")));
     some(lines, ALERTS,
         alerts.stream().map(alert -> (alert.isError() ? "! " : "- ") + alert.text()).toList());
     some(lines, JOBS, Bodies.list(picture.path("jobs"), JobBody.class).stream().filter(job -> !job.isOver())
@@ -134,7 +135,9 @@ record TopPage(JsonNode picture, Order order) {
   /** An older manager reports no totals. */
   private String total(long reported, String field) {
     return Cells
-        .bytes(reported > 0 ? reported : picture.path("nodes").valueStream().mapToLong(node -> node.path(field).asLong(0)).sum());
+        .bytes(reported > 0
+            ? reported
+            : picture.path("nodes").valueStream().mapToLong(node -> node.path(field).asLong(0)).sum());
   }
 
   private static String cut(String line, int columns) {

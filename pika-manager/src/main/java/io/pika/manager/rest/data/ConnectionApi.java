@@ -59,8 +59,9 @@ public final class ConnectionApi {
     String qualified = call.caller().qualify(name);
     String tenant = TenantNames.tenantOf(qualified);
     Endpoint endpoint = endpoint(call);
-    call.answer(200, view(endpoint, tenant).put("tokenScope", "databases").put("url", endpoint.tenantUrl(tenant)
-        + (namesTenant(call) ? "" : "/" + Lookup.databaseNumber(qualified).getAsInt())));
+    call.answer(200,
+        view(endpoint, tenant).put("tokenScope", "databases").put("url", endpoint.tenantUrl(tenant)
+            + (namesTenant(call) ? "" : "/" + Lookup.databaseNumber(qualified).getAsInt())));
   }
 
   private static boolean namesTenant(Call call) {
@@ -140,6 +141,7 @@ public final class ConnectionApi {
         ? LoginToken.userOf(null, name, table.name())
         : LoginToken.userOf(tenant, name, Integer.toString(table.database()));
     call.answer(201,
-        credentials(endpoint, tenant, login, password).put("name", name).put("readOnly", readOnly).put("tokenScope", tokenScope(table)));
+        credentials(endpoint, tenant, login, password).put("name", name).put("readOnly", readOnly)
+            .put("tokenScope", tokenScope(table)));
   }
 }
