@@ -3,6 +3,7 @@ package io.pika.node.store.remote;
 import io.pika.core.settings.NodeMemory;
 import io.pika.node.log.LogCursor;
 import io.pika.node.log.LogException;
+import io.pika.node.log.TableFrames;
 import io.pika.node.storage.StorageException;
 import io.pika.node.store.Batch;
 import io.pika.node.store.Store;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -81,7 +83,12 @@ final class Activation implements AutoCloseable {
 
   void ship() {
     try {
-      for (ByteBuffer frame = cursor.next(); frame != null; frame = cursor.next()) {
+      for (TableFrames.Ref next = table.frames().poll(); next != null; next = table.frames().poll()) {
+        ByteBuffer frame = next.records();
+        if (frame == null) {
+          cursor.seek(next.position());
+          frame = Objects.requireNonNull(cursor.next());
+        }
         table.committed(frame.remaining(), storage.append(frame));
       }
     } catch (IOException | LogCursor.GoneException failure) {
