@@ -8,8 +8,8 @@ package_usage() {
 Usage: ./pika package
 
 Writes target/pika-VERSION.tar.gz and prints its path. The archive holds bin/pika, a Java runtime, the console, etc/ and docs/.
-It runs on the operating system and CPU architecture on which it was built. It has no AOT caches: pika train makes them
-after the installation. docs/deployment.md explains how to install it.
+It runs on the operating system and CPU architecture on which it was built. Of the AOT caches it has only that of pika dev:
+pika train makes the others after the installation. docs/deployment.md explains how to install it.
 EOF
 }
 
@@ -52,7 +52,16 @@ stage_package() {
     die "jlink failed; some distributions ship the JDK's jmods as a separate package"
   discard_caches "$stage" # leaves the name that etc/jvm/installed-node.options uses
   "$stage/bin/pika" --version > /dev/null || die "the packaged command line does not run"
+  make_dev_cache "$stage"
   chmod -R u+w,go=rX "$stage"
+}
+
+# pika dev must start quickly right after unpacking, as on a CI runner. The options and the class path are those of run_cli.
+make_dev_cache() {
+  local stage=$1 log=$1.log
+  "$stage/runtime/bin/java" "@$stage/etc/jvm/pika-node.options" "@$stage/etc/jvm/pika-dev.options" "-XX:AOTCacheOutput=$stage/lib/pika-dev.aot" \
+    -cp "$(class_path "$stage")" io.pika.cli.PikaMain dev --port 0 -- /bin/sh -c : > "$log" 2>&1 < /dev/null &&
+    [ -s "$stage/lib/pika-dev.aot" ] || die_with_log "the cache of pika dev could not be made" "$log"
 }
 
 # Most of RocksDB's jar is native code for platforms on which the bundled runtime cannot run.

@@ -16,6 +16,7 @@ FROM scratch AS jars
 COPY --from=build /build/target/dist/lib /lib
 
 # The package is assembled here, so that its runtime and AOT caches match the image's platform, not the host's.
+# pika train supersedes the one cache that the package brings.
 FROM eclipse-temurin:25-jdk AS package
 WORKDIR /build
 COPY pika pom.xml LICENSE README.md ./
@@ -24,7 +25,7 @@ COPY docs docs
 COPY etc etc
 COPY --from=jars /lib target/dist/lib
 RUN PIKA_NO_BUILD=1 ./pika package && mkdir /opt/pika && tar -xzf target/pika-*.tar.gz -C /opt/pika --strip-components=1 \
-  && /opt/pika/bin/pika train
+  && /opt/pika/bin/pika train && rm /opt/pika/lib/pika-dev.aot
 
 # The runtime and RocksDB need glibc.
 FROM debian:13-slim

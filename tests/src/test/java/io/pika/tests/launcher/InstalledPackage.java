@@ -14,9 +14,10 @@ import java.util.Map;
 /**
  * The output of {@code ./pika package}, with its caches made, then moved to a read-only path with spaces.
  *
+ * @param archive the package itself
  * @param tools the users' whole PATH: a few standard programs and redis-cli, but no Java
  */
-record InstalledPackage(Path home, Path tools) {
+record InstalledPackage(Path archive, Path home, Path tools) {
   private static final String NOBODY = "65534";
 
   static InstalledPackage create(Path directory) throws Exception {
@@ -41,7 +42,16 @@ record InstalledPackage(Path home, Path tools) {
         archive.toString()));
     assertThat(unpack.exitCode()).as(unpack.err()).isZero();
     String name = archive.getFileName().toString().replace(".tar.gz", "");
-    return new InstalledPackage(directory.resolve("my programs").resolve(name), directory.resolve("tools"));
+    return new InstalledPackage(archive, directory.resolve("my programs").resolve(name),
+        directory.resolve("tools"));
+  }
+
+  /** Another copy, as it is before {@code pika train}. */
+  InstalledPackage unpackInto(Path directory) throws Exception {
+    Run unpack = Launcher.ofCheckout(directory, Map.of())
+        .execute(List.of("bash", "-ec", "tar -xpzf \"$0\"; chmod 755 .", archive.toString()));
+    assertThat(unpack.exitCode()).as(unpack.err()).isZero();
+    return new InstalledPackage(archive, directory.resolve(home.getFileName()), tools);
   }
 
   /** A user other than root, working in a home directory in which {@code ./pika} links to the package. */

@@ -95,11 +95,15 @@ class PackageIT {
     assertThat(pika.dir()).doesNotExist();
   }
 
+  /** With AOTMode=on, the JVM fails instead of running without a cache. */
   @Test
-  void devNeedsNoSetUpAndLeavesNothingBehind() throws Exception {
-    assertThat(installed.home().resolve("aot/pika-dev.aot")).exists();
-    DevServer.checkFirstUse(DevServer.withTemporaryFiles(pika));
-    assertThat(pika.dir()).doesNotExist();
+  void devNeedsNoSetUpAndLeavesNothingBehind(@TempDir Path directory, @TempDir Path userHome)
+      throws Exception {
+    Launcher untrained = installed.unpackInto(directory).user(userHome);
+    for (Launcher each : List.of(untrained, pika)) {
+      DevServer.checkFirstUse(DevServer.withTemporaryFiles(each.with("JAVA_TOOL_OPTIONS=-XX:AOTMode=on")));
+      assertThat(each.dir()).doesNotExist();
+    }
   }
 
   @Test
