@@ -52,7 +52,8 @@ final class AdmissionWiring {
     node.control().onExpeditedWork(node.admission()::expedite);
     AdmissionLoop loop = new AdmissionLoop(node.admission(),
         StreamSupport.stream(transport.group().spliterator(), false).toList(),
-        () -> node.server().clientBytes() + node.peers().requests().sum() + roles.storageReads());
+        () -> node.server().clientBytes()
+            + (roles.servesOtherNodes() ? node.peers().requests().sum() + roles.storageReads() : 0));
     loop.start();
     return loop;
   }

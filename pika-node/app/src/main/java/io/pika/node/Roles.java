@@ -170,6 +170,11 @@ final class Roles implements AutoCloseable {
         && (isCompute() ? isShared : !profile.roles().equals(Set.of(NodeRole.DATA)));
   }
 
+  /** Otherwise all its clients connect to it, and its remaining requests come from jobs such as a reshard. */
+  boolean servesOtherNodes() {
+    return colocation.rpc().isInProcess() ? isCompute() : !profile.roles().equals(Set.of(NodeRole.GATEWAY));
+  }
+
   Leadership leadership(Leadership classic) {
     return isCompute() ? commitPath().admission() : classic;
   }

@@ -145,6 +145,15 @@ final class Attempt {
     }
   }
 
+  /** For the calling thread. */
+  private Runnable newPace() {
+    Pacer pacer = parts.admission().pacer(WorkKind.COPY);
+    return () -> {
+      checkNotCancelled();
+      pacer.checkpoint();
+    };
+  }
+
   private int walRecovery(Table table) {
     return WalGroup.Recovery.of(parts.topology().config(), table).number();
   }
@@ -161,7 +170,7 @@ final class Attempt {
     private final TargetSlots slots;
     private final Optional<Checkpoint> stored;
     private final Mirror mirror;
-    private final Pacer pacer = parts.admission().pacer(WorkKind.COPY);
+    private final Runnable pace = newPace();
     private long savedNanos = System.nanoTime();
 
     Copy(Table source, Table target, TableReads reads, AtomicLong sourcePin) {
@@ -207,11 +216,6 @@ final class Attempt {
       mirror.save();
     }
 
-    private void pace() {
-      checkNotCancelled();
-      pacer.checkpoint();
-    }
-
     /** Returns when a round of the log is short, and the object store has the copy. A recovery from the bucket then finds it whole. */
     void prepare() throws StorageException, WalException, InterruptedException {
       Duration bound = SHORT_ROUND;
@@ -225,7 +229,7 @@ final class Attempt {
         boolean isShort = System.nanoTime() - started < bound.toNanos();
         if (!mirror.hasAllKeys()) {
           report(Phase.COPYING, slots.storedKeys(), mirror.snapshot().keys());
-          mirror.copyKeys(STEP_BYTES, this::pace);
+          mirror.copyKeys(STEP_BYTES, pace);
           mirror.save();
         } else if (order.getStart().getVerify() && !mirror.checkpoint().verified()) {
           verify();
@@ -257,12 +261,12 @@ final class Attempt {
       }
     }
 
-    private void verify() throws StorageException, WalException {
+    private void verify() throws StorageException, WalException, InterruptedException {
       // Each key is read twice.
       report(Phase.VERIFYING, 0, 2 * slots.storedKeys());
       long end = wal(target).extent(target.id()).end();
       try (TableReads reads = parts.storage().open(target.id(), () -> end)) {
-        mirror.verify(new Snapshot(reads, end), doneKeys::incrementAndGet, this::pace);
+        mirror.verify(new Snapshot(reads, end), doneKeys::incrementAndGet, Attempt.this::newPace);
       }
       mirror.save();
     }

@@ -1,5 +1,7 @@
 package io.pika.node.reshard;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pika.core.bytes.Bytes;
 import io.pika.node.load.LoadStep;
 import io.pika.node.storage.StorageException;
@@ -9,6 +11,13 @@ import io.pika.node.storage.format.ChangeRows;
 import io.pika.node.store.collection.DocumentIndexer;
 import io.pika.node.store.transfer.StoredRows;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
@@ -140,18 +149,32 @@ final class Mirror {
     target.drain();
   }
 
-  /** Reads both tables in full, and throws unless they are equal. The snapshot must include every step that was sent. */
-  void verify(Snapshot copy, Runnable onKey, Runnable pace) throws StorageException {
-    TableDigest expected = new TableDigest(snapshot(), target.count(), onKey, pace);
-    expected.addCatalog(catalogSlot(), 0, target.count());
-    for (int slot = 0; slot < source.slots; slot++) {
-      expected.addKeys(slot, target::slotOf);
-    }
-    TableDigest found = new TableDigest(copy, target.count(), onKey, pace);
-    for (int slot = 0; slot < target.count(); slot++) {
-      int own = slot;
-      found.addCatalog(slot, slot, slot + 1);
-      found.addKeys(slot, _ -> own);
+  /**
+   * Reads both tables in full and at the same time, and throws unless they are equal. The snapshot must include every step that was sent.
+   *
+   * @param onKey thread-safe
+   * @param paces gives the calling thread its own pace
+   */
+  void verify(Snapshot copy, Runnable onKey, Supplier<Runnable> paces)
+      throws StorageException, InterruptedException {
+    TableDigest expected;
+    TableDigest found;
+    AtomicBoolean ended = new AtomicBoolean();
+    try (ExecutorService other = Executors
+        .newSingleThreadExecutor(Thread.ofPlatform().daemon().name("reshard-verify").factory())) {
+      try {
+        Future<TableDigest> ofCopy = other.submit(() -> digestOfCopy(copy, onKey, until(ended, paces.get())));
+        expected = digestOfSource(onKey, paces.get());
+        found = ofCopy.get();
+      } finally {
+        ended.set(true);
+      }
+    } catch (ExecutionException failed) {
+      switch (requireNonNull(failed.getCause())) {
+        case StorageException storage -> throw storage;
+        case RuntimeException refusedOrBug -> throw refusedOrBug;
+        case Throwable other -> throw new IllegalStateException(other);
+      }
     }
     int slot = found.mismatch(expected);
     if (slot >= 0) {
@@ -159,6 +182,34 @@ final class Mirror {
           .broken("verification failed: slot " + slot + " of the copy differs from the table");
     }
     checkpoint = checkpoint.asVerified();
+  }
+
+  private static Runnable until(AtomicBoolean ended, Runnable pace) {
+    return () -> {
+      if (ended.get()) {
+        throw new CancellationException();
+      }
+      pace.run();
+    };
+  }
+
+  private TableDigest digestOfSource(Runnable onKey, Runnable pace) throws StorageException {
+    TableDigest digest = new TableDigest(snapshot(), target.count(), onKey, pace);
+    digest.addCatalog(catalogSlot(), 0, target.count());
+    for (int slot = 0; slot < source.slots; slot++) {
+      digest.addKeys(slot, target::slotOf);
+    }
+    return digest;
+  }
+
+  private TableDigest digestOfCopy(Snapshot copy, Runnable onKey, Runnable pace) throws StorageException {
+    TableDigest digest = new TableDigest(copy, target.count(), onKey, pace);
+    for (int slot = 0; slot < target.count(); slot++) {
+      int own = slot;
+      digest.addCatalog(slot, slot, slot + 1);
+      digest.addKeys(slot, _ -> own);
+    }
+    return digest;
   }
 
   /** Lets a later attempt continue from here. */

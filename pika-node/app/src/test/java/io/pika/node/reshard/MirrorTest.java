@@ -26,6 +26,7 @@ class MirrorTest {
   /** Up to two slots that never change. */
   private static final class Rows implements TableReads {
     private final List<NavigableMap<Bytes, byte[]>> slots = List.of(new TreeMap<>(), new TreeMap<>());
+    private @Nullable StorageException failure;
 
     void put(int slot, byte[] key, byte[] value) {
       slots.get(slot).put(Bytes.of(key), value);
@@ -43,7 +44,10 @@ class MirrorTest {
 
     /** One row per page. */
     @Override
-    public Page scan(At at, Range range, Limits limits) {
+    public Page scan(At at, Range range, Limits limits) throws StorageException {
+      if (failure != null) {
+        throw failure;
+      }
       var rows = slots.get(at.slot()).subMap(Bytes.of(range.from()), Bytes.of(range.to()));
       return new Page(rows.entrySet().stream().limit(1)
           .map(row -> new Row(row.getKey().array(), row.getValue(), row.getValue().length)).toList(),
@@ -81,7 +85,7 @@ class MirrorTest {
   }
 
   /** Keys that end in an odd digit belong to slot 1 of the copy. */
-  private static Mirror verified(Consumer<Rows> damage) throws StorageException {
+  private static Mirror verified(Consumer<Rows> damage) throws Exception {
     Rows source = new Rows();
     source.string(0, "k0", "a", 9);
     source.string(0, "k2", "b", 0);
@@ -95,12 +99,12 @@ class MirrorTest {
     damage.accept(copy);
     Mirror mirror = new Mirror(new Mirror.Source(1, _ -> 0, source, (_, _) -> List.of()),
         new TargetSlots(2, key -> key[key.length - 1] % 2, 1, (_, _) -> Reply.OK), Checkpoint.start(0, 0));
-    mirror.verify(new Snapshot(copy, 0), () -> {}, () -> {});
+    mirror.verify(new Snapshot(copy, 0), () -> {}, () -> () -> {});
     return mirror;
   }
 
   @Test
-  void anEqualCopyIsVerifiedWhateverItsSlotsAndCollectionIds() throws StorageException {
+  void anEqualCopyIsVerifiedWhateverItsSlotsAndCollectionIds() throws Exception {
     assertThat(verified(_ -> {}).checkpoint().verified()).isTrue();
   }
 
@@ -118,6 +122,12 @@ class MirrorTest {
     assertThat(damages)
         .allSatisfy(damage -> assertThatThrownBy(() -> verified(damage))
             .hasMessageStartingWith("verification failed"));
+  }
+
+  @Test
+  void aCopyThatCannotBeReadIsNotVerified() {
+    assertThatThrownBy(() -> verified(copy -> copy.failure = StorageException.unavailable("no server")))
+        .isInstanceOf(StorageException.class).hasMessageContaining("no server");
   }
 
   @Test

@@ -324,7 +324,9 @@ final class TableScheduler implements AutoCloseable {
     try {
       for (Wal.Extent extent : options.wal().apply(group.id).backlog()) {
         worker(extent.table()).ifPresent(worker -> {
-          if (extent.end() > worker.knownEnd()) {
+          // A table that is being created has no clients: a reshard writes to it.
+          if (extent.end() > worker.knownEnd()
+              && assigned(extent.table()).filter(table -> table.state() != TableState.CREATING).isPresent()) {
             context.admission().servedClients(Duration.ofMillis(2 * BUSY_POLL_MS));
           }
           worker.observe(extent);
