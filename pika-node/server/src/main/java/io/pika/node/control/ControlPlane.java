@@ -1,6 +1,7 @@
 package io.pika.node.control;
 
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rate.WorkKind;
@@ -44,7 +45,10 @@ public final class ControlPlane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
   /** A heartbeat reports on every awake table, so early ones are further apart with more tables. */
-  private static final int TABLES_PER_PAUSE_MS = 20;
+  private static final int TABLES_PER_PAUSE_MS = 4;
+  private static final int FEW_TABLES = 200;
+  /** A client waits for a wake, so the early heartbeat lets it finish. */
+  private static final int WAKE_MS = 100;
 
   private final Topology topology;
   private final ManagerClient manager;
@@ -244,7 +248,15 @@ public final class ControlPlane implements AutoCloseable {
    */
   public void runInManagerProcess() {
     membership.runInManagerProcess();
-    keeper.whenDurable(() -> membership.heartbeatAfter(topology.tables().size() / TABLES_PER_PAUSE_MS));
+    keeper.whenDurable(
+        change -> membership.heartbeatAfter((topology.tables().size() - FEW_TABLES) / TABLES_PER_PAUSE_MS,
+            change.tables().stream().anyMatch(ControlPlane::mayBeWaking) ? WAKE_MS : 0));
+  }
+
+  private static boolean mayBeWaking(Table table) {
+    Serverless serverless = table.serverless();
+    return serverless != null
+        && (serverless.phase() == Serverless.Phase.WAKING || serverless.phase() == Serverless.Phase.ACTIVE);
   }
 
   /** Does not wait for it. */

@@ -225,9 +225,9 @@ public final class Membership implements AutoCloseable {
     news.release();
   }
 
-  /** Sends the next heartbeat when this long has passed since the last one, unless it is due earlier. Any thread. */
-  void heartbeatAfter(long gapMs) {
-    long waitMs = gapMs - TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - beganNanos);
+  /** Sends the next heartbeat after a gap from the last one and a delay from now, unless it is due earlier. Any thread. */
+  void heartbeatAfter(long gapMs, long delayMs) {
+    long waitMs = Math.max(delayMs, gapMs - TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - beganNanos));
     if (waitMs <= 0) {
       heartbeatNow();
     } else if (waitMs < heartbeatMs && isScheduled.compareAndSet(false, true)) {

@@ -8,6 +8,7 @@ import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +29,7 @@ final class TopologyKeeper {
   private final TimedWriter writer = new TimedWriter("topology-writer", TimeoutClock.system());
   private volatile boolean lastWriteFailed;
   private volatile @Nullable String trouble;
-  private volatile Runnable whenDurable = () -> {};
+  private volatile Consumer<TopologyChange> whenDurable = _ -> {};
 
   TopologyKeeper(Topology topology, TopologyCache cache) {
     this.topology = topology;
@@ -37,7 +38,7 @@ final class TopologyKeeper {
   }
 
   /** The action runs after each rise of {@link #durableVersion}, on any thread. It must not block. */
-  void whenDurable(Runnable action) {
+  void whenDurable(Consumer<TopologyChange> action) {
     whenDurable = action;
   }
 
@@ -101,7 +102,7 @@ final class TopologyKeeper {
   private void write(TopologyChange change) {
     if (!cache.isPersistent()) {
       durableVersion = topology.version();
-      whenDurable.run();
+      whenDurable.accept(change);
       return;
     }
     if (writer.isStalled()) {
@@ -127,7 +128,7 @@ final class TopologyKeeper {
       lastWriteFailed = false;
       durableVersion = version;
       trouble = null;
-      whenDurable.run();
+      whenDurable.accept(change);
     } catch (IOException | RuntimeException | OutOfMemoryError failure) {
       lastWriteFailed = true;
       if (trouble == null) {

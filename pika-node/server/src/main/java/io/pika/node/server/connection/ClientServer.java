@@ -25,7 +25,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,8 @@ public final class ClientServer {
   /** Bytes of replies in a socket's queue at which the connection is not read any more, and is read again. */
   private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
   private static final long SWEEP_MS = 1_000;
+  /** A check visits every connection, so with many of them one check serves several changes of the topology. */
+  private static final int CONNECTIONS_PER_DELAY_MS = 100;
   private static final String THROTTLED = "ERR too many new connections from your address; try again in a second";
 
   private final EventLoopGroup loops;
@@ -46,6 +50,7 @@ public final class ClientServer {
   private final ProxyProtocol balancers;
   private final ReadBuffers reads = new ReadBuffers(PlatformDependent.maxDirectMemory() / 16);
   private final List<Channel> listeners = new ArrayList<>();
+  private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
   private volatile boolean stopped;
 
   public ClientServer(EventLoopGroup loops, ServerContext context, String tenantDomain,
@@ -135,6 +140,18 @@ public final class ClientServer {
 
   /** Moves sessions after a restore or swap, and disconnects the subscribers that may no longer use their table. */
   public void checkSubscribers() {
+    long delayMs = context.connections().all().size() / CONNECTIONS_PER_DELAY_MS;
+    if (delayMs == 0) {
+      checkAllSessions();
+    } else if (isCheckScheduled.compareAndSet(false, true)) {
+      CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS).execute(() -> {
+        isCheckScheduled.set(false);
+        checkAllSessions();
+      });
+    }
+  }
+
+  private void checkAllSessions() {
     context.connections().all().stream()
         .filter(each -> each.session().listens() || context.dispatcher().switches().isDue(each.session()))
         .forEach(each -> each.channel().eventLoop().execute(() -> {
