@@ -22,7 +22,7 @@ public final class KeyFeed implements KeyTaker {
   /** A value that is longer goes in pieces. */
   public static final int WHOLE_BYTES = 128 << 10;
   private static final int BATCH_BYTES = 128 << 10;
-  private static final int BATCH_STEPS = 256;
+  private static final int BATCH_STEPS = 1024;
   /** Of a step, beside its words. */
   private static final int STEP_BYTES = 64;
   private static final Duration REPLY = Duration.ofSeconds(30);
