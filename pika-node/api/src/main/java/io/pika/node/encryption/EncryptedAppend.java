@@ -29,6 +29,8 @@ public final class EncryptedAppend {
   public static final int HEADER_BYTES = 34;
   private static final int PAYLOAD_AT = 26;
   private static final int MIN_RECORD_BYTES = 42;
+  /** Only cloned, which saves each commit the search for a provider. */
+  private static final MessageDigest EMPTY_DIGEST = newDigest();
 
   /** Where the append around a record starts, counted back from the record, and how long it is. */
   public record Span(int distance, int bytes) {}
@@ -100,9 +102,17 @@ public final class EncryptedAppend {
 
   private static byte[] digest(ByteBuffer records, IntFunction<ByteBuffer> headers) {
     try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      MessageDigest digest = (MessageDigest) EMPTY_DIGEST.clone();
       starts(records).forEach(at -> digest.update(headers.apply(at)));
       return digest.digest();
+    } catch (CloneNotSupportedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static MessageDigest newDigest() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);
     }

@@ -12,7 +12,17 @@ import java.util.function.Consumer;
 
 /** Connects buffers to Tink's streams. */
 final class Streams {
+  private static final int COPY_BYTES = 4096;
+
   private Streams() {}
+
+  /** Most messages are far smaller than the buffer that {@link InputStream#transferTo} allocates. */
+  private static void copy(InputStream in, OutputStream out) throws IOException {
+    byte[] buffer = new byte[COPY_BYTES];
+    for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+      out.write(buffer, 0, count);
+    }
+  }
 
   /** The sink must copy what it receives. */
   private static OutputStream writingTo(Consumer<ByteBuffer> sink) {
@@ -61,7 +71,7 @@ final class Streams {
 
   static void encrypt(DataKey key, byte[] associatedData, InputStream plain, Consumer<ByteBuffer> sink) {
     try (OutputStream out = key.encrypt(writingTo(sink), associatedData)) {
-      plain.transferTo(out);
+      copy(plain, out);
     } catch (IOException e) {
       throw new IllegalStateException("encryption failed", e);
     }
@@ -71,7 +81,7 @@ final class Streams {
   static void decrypt(DecryptionKeys keys, byte[] associatedData, InputStream message, String name,
       Consumer<ByteBuffer> sink) throws StorageException {
     try (InputStream plain = keys.forReading(DataKey.readId(message)).decrypt(message, associatedData)) {
-      plain.transferTo(writingTo(sink));
+      copy(plain, writingTo(sink));
     } catch (IOException e) {
       throw StorageException.broken(name + " is damaged: it fails authentication");
     } catch (KeyException e) {
