@@ -1,4 +1,4 @@
-package io.pika.node.server;
+package io.pika.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A one-slot table that node 1 leads and node 2 follows, used through node 2. */
 class OneSlotTableTest {
-  private ServedCluster cluster;
+  private ReplicatedCluster cluster;
   private RespConnection client;
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
-    cluster = new ServedCluster(directory, 2, "lua-time-limit=60000");
+    cluster = new ReplicatedCluster(directory, 2, "lua-time-limit=60000");
     cluster.put(new Table(7, "one", 1, TableState.READY, false, "",
         List.of(new SlotRange(0, 0, 1, 1, List.of(1, 2), List.of(), 1))));
     client = cluster.connect(2);

@@ -1,4 +1,4 @@
-package io.pika.node.server;
+package io.pika.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +15,6 @@ import io.pika.core.rpc.TwinsOrder;
 import io.pika.node.control.SlotSplits;
 import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.log.position.Position;
-import io.pika.node.replica.Replication;
 import io.pika.node.store.transfer.ReplicaApplier;
 import io.pika.proxy.routing.SlotHash;
 import io.pika.testkit.wire.RespConnection;
@@ -57,7 +56,7 @@ class HandOverTest {
   private static final int FIXED = 200;
 
   @TempDir Path directory;
-  private ServedCluster cluster;
+  private ReplicatedCluster cluster;
   private Acks acks = Acks.MAJORITY;
   private final int[] leaders = new int[2 * SLOTS];
   private final long[] epochs = new long[2 * SLOTS];
@@ -67,7 +66,7 @@ class HandOverTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster = new ServedCluster(directory, NODES, "notify-keyspace-events=KEA", "long-reply-bytes=4kb",
+    cluster = new ReplicatedCluster(directory, NODES, "notify-keyspace-events=KEA", "long-reply-bytes=4kb",
         "broadcast-timeout=1m");
     Arrays.fill(leaders, 1);
     Arrays.fill(epochs, 1);

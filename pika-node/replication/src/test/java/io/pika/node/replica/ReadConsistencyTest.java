@@ -1,4 +1,4 @@
-package io.pika.node.server;
+package io.pika.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,13 +29,13 @@ class ReadConsistencyTest {
   private static final int SLOTS = 16;
 
   private final MeterRegistry metrics = new SimpleMeterRegistry();
-  private ServedCluster cluster;
+  private ReplicatedCluster cluster;
   private RespConnection leader;
   private RespConnection follower;
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
-    cluster = new ServedCluster(directory, 2, "acks-timeout=300ms");
+    cluster = new ReplicatedCluster(directory, 2, "acks-timeout=300ms");
     cluster.server(2).replicaReadMetrics().bindTo(metrics);
     leader = cluster.connect(1);
     follower = cluster.connect(2);

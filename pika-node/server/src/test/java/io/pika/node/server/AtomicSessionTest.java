@@ -9,9 +9,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.CrossSlot;
-import io.pika.core.model.SlotRange;
-import io.pika.core.model.Table;
-import io.pika.core.model.TableState;
 import io.pika.node.engine.task.Escalation;
 import io.pika.node.script.Sha1;
 import io.pika.testkit.redis.RedisServer;
@@ -275,20 +272,6 @@ class AtomicSessionTest {
     assertThat(spinner.read().text()).contains("killed");
     await().until(() -> call(other, "GET b").text().equals("2"));
     assertThat(call(other, "MGET a c").items()).containsExactly(RespValue.bulk("4"), new RespValue.Null());
-  }
-
-  @Test
-  void afterWaitAFollowerReadSeesTheWholeTransaction() throws IOException {
-    cluster.nodes.put(new Table(9, "copied", 2, TableState.READY, false, "", CrossSlot.ATOMIC,
-        List.of(new SlotRange(0, 0, 1, 1, List.of(1, 2), List.of(), 1),
-            new SlotRange(1, 1, 1, 3, List.of(3, 2), List.of(), 1))));
-    call(client, "SELECT copied");
-    call(other, "SELECT copied", "READONLY");
-    for (int i = 1; i <= 20; i++) {
-      assertThat(call(client, "EVAL|" + INCR_BOTH + "|1|a|d", "WAIT 1 0").number()).isOne();
-      assertThat(List.of(call(other, "GET a"), call(other, "GET d")))
-          .containsOnly(RespValue.bulk(Integer.toString(i)));
-    }
   }
 
   @Test

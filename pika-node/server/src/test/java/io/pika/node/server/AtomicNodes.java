@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Three nodes that share the 64 slots of an atomic default table. */
-final class AtomicNodes {
+public final class AtomicNodes {
   final ServedCluster nodes;
 
   AtomicNodes(Path directory) throws IOException, InterruptedException {
@@ -47,7 +47,7 @@ final class AtomicNodes {
   }
 
   /** Runs the commands one by one, and returns the last reply. The others must succeed. */
-  static RespValue call(RespConnection client, String... lines) throws IOException {
+  public static RespValue call(RespConnection client, String... lines) throws IOException {
     RespValue reply = RespValue.OK;
     for (String line : lines) {
       assertThat(reply.isError()).as("%s before %s", reply, line).isFalse();

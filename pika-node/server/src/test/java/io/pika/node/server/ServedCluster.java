@@ -5,7 +5,6 @@ import io.pika.core.model.Table;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
-import io.pika.node.control.SlotSplits;
 import io.pika.node.control.lease.EpochFences;
 import io.pika.node.control.lease.Lease;
 import io.pika.node.control.lease.PeerLeaseGrants;
@@ -14,9 +13,9 @@ import io.pika.node.engine.Engine;
 import io.pika.node.engine.background.Expirer;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.executor.Workers;
+import io.pika.node.engine.spi.Followers;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
-import io.pika.node.replica.Replication;
 import io.pika.node.server.spi.ServerParts;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.store.Store;
@@ -25,6 +24,7 @@ import io.pika.proxy.peer.ClusterSecret;
 import io.pika.proxy.peer.PeerOptions;
 import io.pika.proxy.peer.PeerPool;
 import io.pika.proxy.peer.PeerServer;
+import io.pika.proxy.peer.PeerStream;
 import io.pika.proxy.peer.PeerStreams;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.PeerTransport;
@@ -41,13 +41,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.awaitility.Awaitility;
 
 /**
  * Nodes in this process, connected by the real protocol, with a topology that the test makes. Node 1 leads all slots
- * of both tables.
+ * of both tables. Nothing is replicated, unless a subclass supplies {@link Replicas}.
  */
-public final class ServedCluster implements AutoCloseable {
+public class ServedCluster implements AutoCloseable {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final ClusterSecret SECRET = new ClusterSecret(
       "secret-of-this-cluster".getBytes(StandardCharsets.UTF_8));
@@ -80,6 +81,37 @@ public final class ServedCluster implements AutoCloseable {
   private final List<NodeInfo> places = new ArrayList<>();
   private final List<RespConnection> connections = new ArrayList<>();
 
+  /** The parts of a node that replication needs. */
+  public record Parts(int id, Path directory, Settings settings, Topology topology,
+      TopologyLeadership leadership, Store store, PeerStreams streams, PeerTimer timer) {}
+
+  /** The replication of one node, which belongs to a higher module. */
+  public interface Replicas extends PeerStream.Acceptor {
+    Followers followers();
+
+    void start(NodeServer server);
+
+    void stop() throws InterruptedException;
+  }
+
+  private static final class NoReplicas implements Replicas {
+    @Override
+    public Followers followers() {
+      return Followers.NOT_ASKED;
+    }
+
+    @Override
+    public PeerStream.Receiver accept(int node, PeerStream stream) {
+      throw new IllegalStateException("only replication opens streams");
+    }
+
+    @Override
+    public void start(NodeServer server) {}
+
+    @Override
+    public void stop() {}
+  }
+
   private final class Node {
     final Topology topology = new Topology();
     final Store store;
@@ -87,13 +119,13 @@ public final class ServedCluster implements AutoCloseable {
     final NodeServer server;
     final SlotExecutor executor;
     final PeerServer peers;
-    final Replication replication;
-    final SlotSplits twins;
+    final Replicas replicas;
     final Expirer expirer;
     final Workers workers;
     final InetSocketAddress clients;
 
-    Node(int id, Path directory, String... assignments) throws IOException, InterruptedException {
+    Node(int id, Path directory, Function<Parts, Replicas> replicate, String... assignments)
+        throws IOException, InterruptedException {
       store = Store.open(directory,
           StoreOptions.DEFAULT.withLog(new LogOptions(FsyncMode.NO, 8 << 20, false)),
           Clock.systemUTC());
@@ -103,33 +135,29 @@ public final class ServedCluster implements AutoCloseable {
       TopologyLeadership leadership = new TopologyLeadership(topology, lease, new EpochFences(), id);
       pool = new PeerPool(id, topology, SECRET, PeerOptions.DEFAULTS, transport, timer, RANDOM);
       Settings settings = Settings.of(NodeSettings.SPEC, assignments);
-      replication = new Replication(id, topology, leadership, store,
-          new PeerStreams(id, SECRET, PeerOptions.DEFAULTS, transport, timer, RANDOM), timer, directory,
-          () -> settings.get(NodeSettings.ACKS_TIMEOUT));
-      twins = replication.twins(() -> Long.MAX_VALUE);
+      replicas = replicate.apply(new Parts(id, directory, settings, topology, leadership, store,
+          new PeerStreams(id, SECRET, PeerOptions.DEFAULTS, transport, timer, RANDOM), timer));
       workers = new Workers("long-commands", 2, 256);
-      executor = new SlotExecutor(store, leadership, replication.acknowledgements(), workers,
-          null);
+      executor = new SlotExecutor(store, leadership, replicas.followers(), workers, null);
       expirer = new Expirer(executor, Clock.systemUTC());
       server = new NodeServer(
           new ServerParts(id, settings, topology, leadership,
               Engine.of(executor), transport, pool, serverTimer, Clock.systemUTC(),
               System::nanoTime, RANDOM, attachments));
       peers = new PeerServer(id, SECRET, PeerOptions.DEFAULTS, transport, timer, RANDOM,
-          server.peerService(new PeerLeaseGrants(lease, System::nanoTime)), replication);
+          server.peerService(new PeerLeaseGrants(lease, System::nanoTime)), replicas);
       places.add(new NodeInfo(id, "127.0.0.1", 0, peers.start(ANY_PORT).getPort(), 0, ""));
       clients = server.listen(ANY_PORT);
       server.start();
       expirer.start();
-      replication.start();
-      server.readCopies(replication::isFresh);
+      replicas.start(server);
     }
 
     void stop() throws InterruptedException {
       expirer.close();
       server.close();
       workers.close();
-      replication.close();
+      replicas.stop();
       pool.close();
       peers.close();
     }
@@ -140,8 +168,13 @@ public final class ServedCluster implements AutoCloseable {
 
   public ServedCluster(Path directory, int size, String... assignments)
       throws IOException, InterruptedException {
+    this(directory, size, _ -> new NoReplicas(), assignments);
+  }
+
+  protected ServedCluster(Path directory, int size, Function<Parts, Replicas> replicate,
+      String... assignments) throws IOException, InterruptedException {
     for (int id = 1; id <= size; id++) {
-      nodes.add(new Node(id, directory.resolve("node" + id), assignments));
+      nodes.add(new Node(id, directory.resolve("node" + id), replicate, assignments));
     }
     publishTopology();
   }
@@ -194,23 +227,18 @@ public final class ServedCluster implements AutoCloseable {
     return nodes.get(node - 1).pool.stats().inFlight().sum();
   }
 
-  SlotExecutor executor(int node) {
+  public SlotExecutor executor(int node) {
     return nodes.get(node - 1).executor;
   }
 
-  Replication replication(int node) {
-    return nodes.get(node - 1).replication;
+  protected Replicas replicas(int node) {
+    return nodes.get(node - 1).replicas;
   }
 
   /** For the message of a test that fails. */
-  String state(int node) {
+  public String state(int node) {
     Node each = nodes.get(node - 1);
-    return each.pool.stats() + ", " + each.server.pubSub().dropped() + " messages dropped, "
-        + each.replication.stats() + ", " + each.replication.acknowledgements().stats();
-  }
-
-  SlotSplits twins(int node) {
-    return nodes.get(node - 1).twins;
+    return each.pool.stats() + ", " + each.server.pubSub().dropped() + " messages dropped";
   }
 
   public Store store(int node) {

@@ -1,4 +1,4 @@
-package io.pika.node.server;
+package io.pika.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,11 +31,11 @@ class ReplicationTest {
   private static final int SLOTS = 16;
 
   @TempDir Path directory;
-  private ServedCluster cluster;
+  private ReplicatedCluster cluster;
 
   @BeforeEach
   void start() throws Exception {
-    cluster = new ServedCluster(directory, 2, "acks-timeout=300ms");
+    cluster = new ReplicatedCluster(directory, 2, "acks-timeout=300ms");
   }
 
   @AfterEach
