@@ -13,5 +13,7 @@
   <dependencies>
     <dependency><groupId>io.pika</groupId><artifactId>node-slot-store</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
+
+    <dependency><groupId>io.pika</groupId><artifactId>node-slot-store</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -12,6 +12,7 @@ import io.pika.node.search.schema.Catalog;
 import io.pika.node.search.schema.Field;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.testkit.wire.RespConnection;
+import io.pika.testkit.wire.Transcript;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -8,13 +8,11 @@ import io.pika.node.log.FsyncMode;
 import io.pika.node.store.api.Entry;
 import io.pika.proxy.rdb.ModuleValue;
 import io.pika.testkit.wire.RespConnection;
-import io.pika.testkit.wire.RespValue;
+import io.pika.testkit.wire.Transcript;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,29 +133,6 @@ class JsonAndBloomTest {
     }
     assertThat(Transcript.fuzz(client, "{ } [ ] [] , : \"a\" \" \\ 1 - . e9 null _",
         text -> List.of("JSON.SET", "j", "$", text))).isGreaterThan(50);
-  }
-
-  @Test
-  void aBloomFilterScalesWithinItsErrorRate() throws IOException {
-    client.call("BF.RESERVE", "b", "0.01", "500");
-    countOnes("BF.MADD", "in");
-    assertThat(countOnes("BF.MEXISTS", "in")).isEqualTo(10_000);
-    assertThat(countOnes("BF.MEXISTS", "out")).isLessThan(150);
-    Transcript.check(client, """
-        BF.INFO b FILTERS --> (5)
-        BF.RESERVE b 0.1 10 --> ERR item exists
-        BF.INSERT fixed CAPACITY 2 NONSCALING ITEMS x x y z --> (1 0 1 ERR non scaling filter is full)
-        BF.CARD fixed --> 2
-        BF.INSERT none NOCREATE ITEMS x --> ERR not found
-        BF.LOADCHUNK none 1 nonsense --> ERR invalid or unsupported Bloom filter parameters
-        """);
-  }
-
-  private long countOnes(String command, String prefix) throws IOException {
-    return client
-        .call(Stream.concat(Stream.of(command, "b"), IntStream.range(0, 10_000).mapToObj(i -> prefix + i))
-            .toArray(String[]::new))
-        .items().stream().mapToLong(RespValue::number).sum();
   }
 
   @Test

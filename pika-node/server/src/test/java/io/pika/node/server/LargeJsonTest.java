@@ -12,6 +12,7 @@ import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.testkit.wire.Transcript;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

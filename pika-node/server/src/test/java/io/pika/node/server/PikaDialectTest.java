@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.core.model.FeatureLevel;
 import io.pika.node.log.FsyncMode;
 import io.pika.testkit.wire.RespConnection;
+import io.pika.testkit.wire.Transcript;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;

@@ -7,6 +7,7 @@ import io.pika.core.model.FeatureLevel;
 import io.pika.node.log.FsyncMode;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.testkit.wire.Transcript;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

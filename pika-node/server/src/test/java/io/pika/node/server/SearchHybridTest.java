@@ -7,6 +7,7 @@ import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.node.log.FsyncMode;
 import io.pika.testkit.wire.RespConnection;
+import io.pika.testkit.wire.Transcript;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;

@@ -10,6 +10,7 @@ import io.pika.node.log.FsyncMode;
 import io.pika.node.search.schema.Schema;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.testkit.wire.Transcript;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -18,6 +18,7 @@ import io.pika.node.store.api.Elements;
 import io.pika.testkit.dataset.SearchModel;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.testkit.wire.Transcript;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -19,6 +19,7 @@ import io.pika.node.store.format.Layout;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.testkit.wire.Transcript;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -89,7 +89,7 @@ public final class InMemoryKeySpace implements KeySpace {
   @Override
   public void deleteEmptied(byte[] key) {
     Entry removed = entries.remove(Bytes.of(key));
-    if (removed != null && removed.type() != Entry.STRING && !elementsOf(removed.head().id()).isEmpty()) {
+    if (removed != null && removed.isCollection() && !elementsOf(removed.head().id()).isEmpty()) {
       throw new AssertionError("elements are left of " + Bytes.of(key));
     }
     dropElements(removed, null);
@@ -116,7 +116,7 @@ public final class InMemoryKeySpace implements KeySpace {
 
   /** Every stored element belongs to a key. */
   public void assertNoOrphans() {
-    Set<Long> used = entries.values().stream().filter(entry -> entry.type() != Entry.STRING)
+    Set<Long> used = entries.values().stream().filter(Entry::isCollection)
         .map(entry -> entry.head().id()).collect(Collectors.toSet());
     collections.forEach((id, elements) -> {
       if (!used.contains(id) && !elements.isEmpty()) {
@@ -130,11 +130,11 @@ public final class InMemoryKeySpace implements KeySpace {
   }
 
   private void dropElements(@Nullable Entry before, @Nullable Entry after) {
-    if (before == null || before.type() == Entry.STRING) {
+    if (before == null || !before.isCollection()) {
       return;
     }
     long id = before.head().id();
-    if (after == null || after.type() == Entry.STRING || after.head().id() != id) {
+    if (after == null || !after.isCollection() || after.head().id() != id) {
       collections.remove(id);
     }
   }

@@ -1,10 +1,8 @@
-package io.pika.node.server;
+package io.pika.testkit.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.testkit.wire.RespConnection;
-import io.pika.testkit.wire.RespValue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -13,16 +11,27 @@ import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
 
 /** Checks lines of {@code command --> reply}. Commands are inline commands, and a reply that ends with "..." is a prefix. */
-final class Transcript {
+public final class Transcript {
   private Transcript() {}
 
-  static void check(RespConnection client, String lines) throws IOException {
+  /** Runs an inline command. */
+  public interface Session {
+    RespValue call(String command) throws IOException;
+  }
+
+  public static void check(RespConnection client, String lines) throws IOException {
+    check(command -> {
+      client.sendRaw((command + "\r\n").getBytes(UTF_8));
+      client.flush();
+      return client.read();
+    }, lines);
+  }
+
+  public static void check(Session client, String lines) throws IOException {
     SoftAssertions all = new SoftAssertions();
     for (String line : lines.lines().toList()) {
       String[] sides = line.split(" --> ", 2);
-      client.sendRaw((sides[0] + "\r\n").getBytes(UTF_8));
-      client.flush();
-      String reply = show(client.read());
+      String reply = show(client.call(sides[0]));
       if (sides[1].endsWith("...")) {
         all.assertThat(reply).as(sides[0]).startsWith(sides[1].replace("...", ""));
       } else {
@@ -32,14 +41,14 @@ final class Transcript {
     all.assertAll();
   }
 
-  static String show(RespValue value) {
+  public static String show(RespValue value) {
     return value instanceof RespValue.Aggregate items
         ? items.values().stream().map(Transcript::show).collect(Collectors.joining(" ", "(", ")"))
         : value.isNull() ? "nil" : value.text();
   }
 
   /** Sends texts made of random tokens, and returns how many were accepted. Every other one must get a clear error. */
-  static int fuzz(RespConnection client, String tokens, Function<String, List<String>> command)
+  public static int fuzz(RespConnection client, String tokens, Function<String, List<String>> command)
       throws IOException {
     String[] all = tokens.split(" ", -1);
     Random random = new Random(1);
