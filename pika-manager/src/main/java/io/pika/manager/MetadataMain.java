@@ -5,6 +5,7 @@ import io.pika.core.journal.DirectoryDisk;
 import io.pika.core.meta.MetadataException;
 import io.pika.core.meta.MetadataStore;
 import io.pika.core.meta.Write;
+import io.pika.core.process.LocalFiles;
 import io.pika.core.settings.ProcessArguments;
 import io.pika.core.settings.ProcessArguments.Outcome;
 import io.pika.core.settings.Settings;
@@ -14,15 +15,11 @@ import io.pika.manager.metadata.export.MetadataTransfer.Place;
 import io.pika.manager.metadata.export.TransferRefused;
 import io.pika.manager.metadatabackup.MetadataRestore;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@code ./pika meta}: the manager's metadata to a file, back from it, or into another store. Arguments are {@code export FILE},
@@ -125,7 +122,7 @@ public final class MetadataMain {
       Files.copy(journal, copy.resolve(JOURNAL));
       return export(file, settings, copy);
     } finally {
-      delete(copy);
+      LocalFiles.deleteTree(copy);
     }
   }
 
@@ -191,22 +188,5 @@ public final class MetadataMain {
       case ETCD ->
         "etcd " + settings.get(ManagerSettings.ETCD_ENDPOINTS) + settings.get(ManagerSettings.ETCD_PREFIX);
     };
-  }
-
-  private static void delete(Path directory) throws IOException {
-    Files.walkFileTree(directory, new SimpleFileVisitor<>() {
-      @Override
-      public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-        Files.delete(file);
-        return FileVisitResult.CONTINUE;
-      }
-
-      @Override
-      public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException trouble)
-          throws IOException {
-        Files.delete(folder);
-        return FileVisitResult.CONTINUE;
-      }
-    });
   }
 }

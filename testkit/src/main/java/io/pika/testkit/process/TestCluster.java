@@ -2,17 +2,15 @@ package io.pika.testkit.process;
 
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.NodeRole;
+import io.pika.core.process.LocalFiles;
 import io.pika.core.settings.NodeMemory;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -471,20 +469,7 @@ public final class TestCluster implements AutoCloseable {
   /** Deletes a directory and everything in it. */
   public static void delete(Path dir) {
     try {
-      Files.walkFileTree(dir, new SimpleFileVisitor<>() {
-        @Override
-        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-          Files.deleteIfExists(file);
-          return FileVisitResult.CONTINUE;
-        }
-
-        @Override
-        public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException trouble)
-            throws IOException {
-          Files.deleteIfExists(folder);
-          return FileVisitResult.CONTINUE;
-        }
-      });
+      LocalFiles.deleteTree(dir);
     } catch (IOException trouble) {
       throw new UncheckedIOException(trouble);
     }

@@ -1,15 +1,12 @@
 package io.pika.tests.bench.server;
 
+import io.pika.core.process.LocalFiles;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The directory of one run, and the servers that were started in it: all ended and deleted when it is closed, also by
@@ -56,31 +53,11 @@ public final class Workplace implements AutoCloseable {
       }
     }
     try {
-      delete(dir);
+      LocalFiles.deleteTree(dir);
     } catch (IOException left) {
       // A process that was being started may still write there; its files stay.
       return;
     }
-  }
-
-  private static void delete(Path tree) throws IOException {
-    if (!Files.exists(tree)) {
-      return;
-    }
-    Files.walkFileTree(tree, new SimpleFileVisitor<>() {
-      @Override
-      public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-        Files.deleteIfExists(file);
-        return FileVisitResult.CONTINUE;
-      }
-
-      @Override
-      public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException trouble)
-          throws IOException {
-        Files.deleteIfExists(folder);
-        return FileVisitResult.CONTINUE;
-      }
-    });
   }
 
   @Override
