@@ -49,7 +49,7 @@ final class BackgroundWork implements AutoCloseable {
     Map<JobKind, Task> tasks = new EnumMap<>(new BranchTasks(channels).byKind());
     tasks.putAll(BackupJobs.tasks());
     workers = new ArrayList<>(
-        List.of(new Workers<>("tasks", terms, new TaskRunner(channels, ExchangeTasks.around(tasks))),
+        List.of(new Workers<>("tasks", terms, new TaskRunner(ExchangeTasks.around(tasks))),
             new Workers<>("branch-expiry", terms, new BranchExpiry(System::currentTimeMillis)),
             new Workers<>("view-expiry", terms, new ViewExpiry()),
             new Workers<>("storage-upkeep", terms, new StorageUpkeep(System::currentTimeMillis)),

@@ -1,8 +1,6 @@
 package io.pika.cli.shell;
 
 import io.pika.cli.redis.RedisAddress;
-import io.pika.proxy.protocol.InlineCommand;
-import io.pika.proxy.protocol.ProtocolException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -84,10 +82,6 @@ final class FakeNode implements AutoCloseable {
     } catch (IOException gone) {
       return; // the client has left
     }
-  }
-
-  static List<byte[]> words(String line) throws ProtocolException {
-    return InlineCommand.split(line.getBytes(StandardCharsets.UTF_8));
   }
 
   @Override

@@ -56,7 +56,7 @@ public final class TenantFixture implements AutoCloseable {
     tasks.putAll(BackupJobs.tasks());
     Term term = server.term();
     workers = List.of(
-        new Workers<>("tasks", () -> term, new TaskRunner(server.channels, ExchangeTasks.around(tasks))),
+        new Workers<>("tasks", () -> term, new TaskRunner(ExchangeTasks.around(tasks))),
         new Workers<>("descriptors", () -> term, new DescriptorPublisher(server.channels)),
         new Workers<>("tenants", () -> term, new TenantMaintenance()));
     workers.forEach(Workers::start);

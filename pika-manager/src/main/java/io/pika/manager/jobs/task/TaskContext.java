@@ -1,6 +1,5 @@
 package io.pika.manager.jobs.task;
 
-import io.grpc.Channel;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.TableState;
@@ -31,14 +30,12 @@ public final class TaskContext {
   private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Term term;
-  private final NodeChannels channels;
   private final JobRecord job;
   private TaskState state;
   private long nextProgressNanos = System.nanoTime();
 
-  TaskContext(Term term, NodeChannels channels, JobRecord job) {
+  TaskContext(Term term, JobRecord job) {
     this.term = term;
-    this.channels = channels;
     this.job = job;
     this.state = job.task();
   }
@@ -59,10 +56,6 @@ public final class TaskContext {
       throw new TaskFailure("table " + job.name() + " was dropped");
     }
     return table;
-  }
-
-  public Channel channel(int nodeId) {
-    return channels.to(term.state(), nodeId);
   }
 
   /** An argument or a saved value; empty if there is none. */

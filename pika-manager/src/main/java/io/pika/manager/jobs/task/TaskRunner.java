@@ -22,11 +22,9 @@ public final class TaskRunner implements Workers.Work<Long> {
   private static final int MAX_RUNNING_PER_KIND = 4;
   private static final int MAX_ERROR_CHARS = 2000;
 
-  private final NodeChannels channels;
   private final Map<JobKind, Task> tasks;
 
-  public TaskRunner(NodeChannels channels, Map<JobKind, Task> tasks) {
-    this.channels = channels;
+  public TaskRunner(Map<JobKind, Task> tasks) {
     this.tasks = Map.copyOf(tasks);
   }
 
@@ -50,7 +48,7 @@ public final class TaskRunner implements Workers.Work<Long> {
     if (job == null || !job.isRunning() || job.step() != JobStep.RUN) {
       return;
     }
-    TaskContext context = new TaskContext(term, channels, job);
+    TaskContext context = new TaskContext(term, job);
     Request outcome = run(context);
     if (!Thread.currentThread().isInterrupted()) {
       context.decide(outcome);

@@ -38,7 +38,7 @@ final class BranchAndRecoveryApiTest {
   BranchAndRecoveryApiTest() throws Exception {
     NodeChannels channels = cluster.server.channels;
     workers = List.of(
-        new Workers<>("tasks", () -> term, new TaskRunner(channels, new BranchTasks(channels).byKind())),
+        new Workers<>("tasks", () -> term, new TaskRunner(new BranchTasks(channels).byKind())),
         new Workers<>("descriptors", () -> term, new DescriptorPublisher(channels)));
     workers.forEach(Workers::start);
   }

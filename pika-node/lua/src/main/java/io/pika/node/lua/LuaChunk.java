@@ -10,12 +10,11 @@ public final class LuaChunk {
     this.sourceBytes = sourceBytes;
   }
 
-  /** @param chunk its name in messages */
-  public static LuaChunk parse(byte[] source, String chunk) throws LuaSyntaxException {
-    return new LuaChunk(Parser.parse(source, chunk, ParseListener.NONE), source.length);
-  }
-
-  /** The same, and feeds the chunk to an analysis. */
+  /**
+   * Parses a script, and feeds it to an analysis.
+   *
+   * @param chunk its name in messages
+   */
   public static LuaChunk parse(byte[] source, String chunk, KeyFlow analysis) throws LuaSyntaxException {
     return new LuaChunk(Parser.parse(source, chunk, analysis.listener()), source.length);
   }

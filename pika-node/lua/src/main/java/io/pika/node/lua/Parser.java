@@ -29,14 +29,14 @@ final class Parser {
     parser.scope.isVararg = true;
     Block body = parser.block();
     parser.expect(Token.EOF);
-    return parser.prototype(0, List.of(), body);
+    return parser.prototype(List.of(), body);
   }
 
-  private Prototype prototype(int line, List<LocalVariable> parameters, Block body) {
+  private Prototype prototype(List<LocalVariable> parameters, Block body) {
     scope.numerals.share();
     int[] captured = parameters.stream().filter(each -> each.isCaptured).mapToInt(each -> each.slot)
         .toArray();
-    return new Prototype(lexer.chunk(), line, parameters.size(), scope.isVararg, scope.slots(), captured,
+    return new Prototype(lexer.chunk(), parameters.size(), scope.isVararg, scope.slots(), captured,
         scope.upvalueSources(), body, scope.depth + 3, text);
   }
 
@@ -561,7 +561,7 @@ final class Parser {
     take(Token.RIGHT_PARENTHESIS);
     Block body = block();
     takeMatch(Token.END, Token.FUNCTION, line);
-    Prototype prototype = prototype(line, List.of(parameters), body);
+    Prototype prototype = prototype(List.of(parameters), body);
     scope = outer;
     Expr function = new Expressions.FunctionExpr(line, prototype);
     listener.function(function, parameters);

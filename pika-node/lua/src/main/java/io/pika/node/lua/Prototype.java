@@ -3,7 +3,6 @@ package io.pika.node.lua;
 /** What the text of a function says; the same for all its closures. Does not change. */
 final class Prototype {
   final String chunk;
-  final int line;
   final int parameters;
   final boolean isVararg;
   final int slots;
@@ -22,10 +21,9 @@ final class Prototype {
    */
   record Text(long bytes) {}
 
-  Prototype(String chunk, int line, int parameters, boolean isVararg, int slots, int[] capturedParameters,
+  Prototype(String chunk, int parameters, boolean isVararg, int slots, int[] capturedParameters,
       int[] upvalueSources, Block body, int depth, Text text) {
     this.chunk = chunk;
-    this.line = line;
     this.parameters = parameters;
     this.isVararg = isVararg;
     this.slots = slots;

@@ -21,11 +21,6 @@ public final class CopyTarget implements AutoCloseable {
     return rebuild.last();
   }
 
-  /** So much was taken. */
-  public Contents taken() {
-    return sum.now();
-  }
-
   /** Whether the last chunk was taken. */
   public boolean complete() {
     return complete;

@@ -1,8 +1,4 @@
 package io.pika.node.store.api;
 
 /** The keyspace counters that INFO reports, for one slot or summed over several. */
-public record KeyspaceCounters(long hits, long misses, long expiredKeys, long evictedKeys) {
-  public KeyspaceCounters(long hits, long misses, long expiredKeys) {
-    this(hits, misses, expiredKeys, 0);
-  }
-}
+public record KeyspaceCounters(long hits, long misses, long expiredKeys, long evictedKeys) {}
