@@ -1,7 +1,7 @@
 package io.pika.cli.command.backup;
 
-import io.pika.cli.command.Libraries;
 import io.pika.cli.command.ExitCode;
+import io.pika.cli.command.Libraries;
 import io.pika.cli.command.OutputOptions;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.local.LocalTrouble;
@@ -57,8 +57,7 @@ public final class StoreCheckCommand implements Callable<Integer> {
       throw new LocalTrouble(String.valueOf(malformed.getMessage()));
     }
     ObjectNode json = JsonMapper.shared().createObjectNode().put("suits", report.suits().word());
-    report.lines().forEach(line -> json.withArrayProperty("checks").addObject().put("check", line.check())
-        .put("result", line.result()).put("detail", line.detail()));
+    json.set("checks", JsonMapper.shared().valueToTree(report.lines()));
     if (report.suits() != StoreReport.Suits.NOTHING) {
       putSettings(json.putObject("settings").put("object-store", resolved), report);
     }

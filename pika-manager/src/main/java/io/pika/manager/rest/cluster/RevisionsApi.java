@@ -84,10 +84,7 @@ public final class RevisionsApi {
           .put("tables", status.running().getOrDefault(revision.name(), 0))
           .put("wantedTables", status.wanted().getOrDefault(revision.name(), 0));
     }
-    ArrayNode rules = json.putArray("rules");
-    rollout.rules()
-        .forEach(rule -> rules.addObject().put("revision", rule.revision()).put("percent", rule.percent())
-            .put("region", rule.region()).put("tenantPrefix", rule.tenantPrefix()));
+    json.set("rules", Call.JSON.valueToTree(rollout.rules()));
     call.answer(200, json);
   }
 }

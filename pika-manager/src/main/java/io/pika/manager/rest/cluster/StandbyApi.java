@@ -117,9 +117,8 @@ public record StandbyApi(StandbyRounds rounds, LongSupplier nowMs) {
     status.behind().stream().limit(MAX_LISTED_TABLES).forEach(
         table -> putTime(behind.addObject().put("table", table.table()).put("reason", table.reason()),
             "completeUntil", table.completeMs()));
-    ArrayNode unreadable = json.putArray("unreadable");
-    status.unreadable().stream().limit(MAX_LISTED_TABLES)
-        .forEach(table -> unreadable.addObject().put("table", table.table()).put("reason", table.reason()));
+    json.set("unreadable",
+        Call.JSON.valueToTree(status.unreadable().stream().limit(MAX_LISTED_TABLES).toList()));
     return json;
   }
 

@@ -1,6 +1,5 @@
 package io.pika.manager.rest.node;
 
-import io.pika.core.model.NodeRole;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.control.Activities;
 import io.pika.manager.control.NodeReports;
@@ -260,16 +259,7 @@ public final class MovesApi {
       bytes += size;
     }
     json.put("slots", slots).put("bytes", bytes);
-    ArrayNode nodes = json.putArray("nodes");
-    for (NodeRecord node : term.state().nodes()) {
-      if (!node.info().has(NodeRole.DATA)) {
-        continue;
-      }
-      long before = term.state().slotsLed(node.id());
-      nodes.addObject().put("node", node.id()).put("slotsBefore", before)
-          .put("slotsAfter", before + led.getOrDefault(node.id(), 0))
-          .put("replicasChange", held.getOrDefault(node.id(), 0));
-    }
+    Views.putNodeChanges(term, json, led, held);
     return json;
   }
 

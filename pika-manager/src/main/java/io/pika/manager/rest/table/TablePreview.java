@@ -1,12 +1,11 @@
 package io.pika.manager.rest.table;
 
-import io.pika.core.model.NodeRole;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.control.Term;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
+import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.Change;
-import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.JobRequest;
@@ -42,7 +41,7 @@ final class TablePreview {
       led.merge(range.leader(), range.slots(), Integer::sum);
       range.replicas().forEach(node -> held.merge(node, range.slots(), Integer::sum));
     }
-    putNodes(term, json, led, held);
+    Views.putNodeChanges(term, json, led, held);
     ArrayNode notes = json.putArray("notes");
     if (serverless) {
       notes.add("the table can be created; it starts suspended and puts no slots on data nodes");
@@ -73,7 +72,7 @@ final class TablePreview {
       slots += before.slots();
     }
     ObjectNode json = Call.object().put("table", wanted.name()).put("slots", slots);
-    putNodes(term, json, Map.of(), held);
+    Views.putNodeChanges(term, json, Map.of(), held);
     ArrayNode notes = json.putArray("notes");
     if (slots < wanted.slots()) {
       notes.add(slots == 0
@@ -81,19 +80,5 @@ final class TablePreview {
           : "the other slots already have this number of replicas, or must wait for more nodes");
     }
     return json;
-  }
-
-  private static void putNodes(Term term, ObjectNode json, Map<Integer, Integer> led,
-      Map<Integer, Integer> held) {
-    ArrayNode nodes = json.putArray("nodes");
-    for (NodeRecord node : term.state().nodes()) {
-      if (!node.info().has(NodeRole.DATA)) {
-        continue;
-      }
-      long before = term.state().slotsLed(node.id());
-      nodes.addObject().put("node", node.id()).put("slotsBefore", before)
-          .put("slotsAfter", before + led.getOrDefault(node.id(), 0))
-          .put("replicasChange", held.getOrDefault(node.id(), 0));
-    }
   }
 }

@@ -39,6 +39,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Records as the API shows them. Never a password hash, never a token. */
@@ -240,6 +241,21 @@ public final class Views {
     }
     long sinceMs = System.currentTimeMillis() - job.steps().getLast().startedAtMs();
     return Math.ceilDiv((long) ((double) sinceMs * (work.total() - work.done()) / work.done()), 1000L);
+  }
+
+  /** Adds to a dry run's answer how each data node's count of led slots and of replicas would change. */
+  public static void putNodeChanges(Term term, ObjectNode json, Map<Integer, Integer> led,
+      Map<Integer, Integer> held) {
+    ArrayNode nodes = json.putArray("nodes");
+    for (NodeRecord node : term.state().nodes()) {
+      if (!node.info().has(NodeRole.DATA)) {
+        continue;
+      }
+      long before = term.state().slotsLed(node.id());
+      nodes.addObject().put("node", node.id()).put("slotsBefore", before)
+          .put("slotsAfter", before + led.getOrDefault(node.id(), 0))
+          .put("replicasChange", held.getOrDefault(node.id(), 0));
+    }
   }
 
   public static ObjectNode token(TokenRecord token, long nowMs) {
