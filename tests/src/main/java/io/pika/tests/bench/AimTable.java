@@ -1,10 +1,8 @@
 package io.pika.tests.bench;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.pika.tests.bench.run.Case;
 import io.pika.tests.bench.run.Comparison;
 import io.pika.tests.bench.run.Latencies;
-import io.pika.tests.bench.run.Measurement;
 import io.pika.tests.bench.run.Median;
 import io.pika.tests.bench.serverless.Verdict;
 import java.io.IOException;
@@ -35,21 +33,13 @@ public final class AimTable {
 
   void compare(Comparison comparison, String conditions, String aim)
       throws IOException, InterruptedException {
-    comparison.run(new Comparison.Listener() {
-      @Override
-      public void measured(Measurement result) {
-        row(result.subject().title() + " " + conditions,
-            format("%.2f (%.2f to %.2f): %,.0f/s against %,.0f/s", result.ratio(), result.lowestRatio(),
-                result.highestRatio(), result.ours().perSecond(), result.theirs().perSecond()),
-            aim);
-      }
-
-      @Override
-      public void failed(Case subject, String why) {
-        incomplete = true;
-        row(subject.title(), "failed: " + why, aim);
-      }
-    });
+    comparison.run(result -> row(result.subject().title() + " " + conditions,
+        format("%.2f (%.2f to %.2f): %,.0f/s against %,.0f/s", result.ratio(), result.lowestRatio(),
+            result.highestRatio(), result.ours().perSecond(), result.theirs().perSecond()),
+        aim), (subject, why) -> {
+          incomplete = true;
+          row(subject.title(), "failed: " + why, aim);
+        });
   }
 
   /** 1 if a case could not be measured. A missed aim is no failure. */

@@ -59,7 +59,7 @@ final class BeyondCommand extends MeasuringCommand {
         new Plan.Times(Duration.ofSeconds(warmUp), Duration.ofSeconds(seconds),
             Duration.ofSeconds(loadSeconds), Duration.ofSeconds(maxLoadSeconds)),
         jvmOptions);
-    Machine.facts().forEach(fact -> surroundings.out().println("- " + fact));
+    printMachine();
     BeyondRun run = new BeyondRun(surroundings.root(), plan, surroundings.out());
     boolean complete = run.run();
     AimTable verdicts = new AimTable(surroundings.out());
@@ -70,12 +70,12 @@ final class BeyondCommand extends MeasuringCommand {
 
   /** The sizes keep the numbers of keys within eight digits. */
   private void checkOptions() {
-    check(megabytes >= 1 && megabytes <= 90_000, "--megabytes must be from 1 to 90000");
-    check(clusterMegabytes >= 1 && clusterMegabytes <= 90_000, "--cluster-megabytes must be from 1 to 90000");
-    check(caseMegabytes >= 1 && caseMegabytes <= 10_000, "--case-megabytes must be from 1 to 10000");
-    check(maxLoadSeconds >= 1 && maxLoadSeconds <= 3600, "--max-load-seconds must be from 1 to 3600");
-    check(loadSeconds >= 1 && loadSeconds <= 3600, "--load-seconds must be from 1 to 3600");
-    check(warmUp >= 0 && warmUp <= 3600, "--warm-up must be from 0 to 3600");
-    check(seconds >= 1 && seconds <= 3600, "--seconds must be from 1 to 3600");
+    checkRange("--megabytes", megabytes, 1, 90_000);
+    checkRange("--cluster-megabytes", clusterMegabytes, 1, 90_000);
+    checkRange("--case-megabytes", caseMegabytes, 1, 10_000);
+    checkRange("--max-load-seconds", maxLoadSeconds, 1, 3600);
+    checkRange("--load-seconds", loadSeconds, 1, 3600);
+    checkRange("--warm-up", warmUp, 0, 3600);
+    checkRange("--seconds", seconds, 1, 3600);
   }
 }

@@ -2,7 +2,6 @@ package io.pika.tests.bench;
 
 import io.pika.tests.bench.report.Markdown;
 import io.pika.tests.bench.report.Report;
-import io.pika.tests.bench.run.Case;
 import io.pika.tests.bench.run.Comparison;
 import io.pika.tests.bench.run.Measurement;
 import io.pika.tests.bench.run.RunPlan;
@@ -75,29 +74,18 @@ final class Duel {
   private Report compare(String title, List<String> facts, Target ours, Target theirs)
       throws IOException, InterruptedException {
     try (Comparison comparison = new Comparison(plan, ours, theirs)) {
-      Heard heard = new Heard();
-      comparison.run(heard);
-      return new Report(title, facts, ours.name(), theirs.name(), heard.done, heard.failures,
+      List<Measurement> done = new ArrayList<>();
+      List<String> failures = new ArrayList<>();
+      comparison.run(measurement -> {
+        done.add(measurement);
+        surroundings.err().print(Markdown.rates(measurement));
+        surroundings.err().flush();
+      }, (subject, why) -> {
+        failures.add(subject.title() + ": " + why);
+        surroundings.err().println(failures.getLast());
+      });
+      return new Report(title, facts, ours.name(), theirs.name(), done, failures,
           ((long) memory << 20) * ours.pids().size());
-    }
-  }
-
-  /** Keeps what was measured, and shows it at once. */
-  private final class Heard implements Comparison.Listener {
-    private final List<Measurement> done = new ArrayList<>();
-    private final List<String> failures = new ArrayList<>();
-
-    @Override
-    public void measured(Measurement measurement) {
-      done.add(measurement);
-      surroundings.err().print(Markdown.rates(measurement));
-      surroundings.err().flush();
-    }
-
-    @Override
-    public void failed(Case subject, String why) {
-      failures.add(subject.title() + ": " + why);
-      surroundings.err().println(failures.getLast());
     }
   }
 

@@ -54,11 +54,11 @@ final class ElasticCommand extends MeasuringCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    check(moves >= 1 && moves <= 10_000, "--moves must be from 1 to 10000");
-    check(readers >= 1 && readers <= 8, "--readers must be from 1 to 8");
-    check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
-    check(warmUp >= 1 && warmUp <= 3600, "--warm-up must be from 1 to 3600");
-    Machine.facts().forEach(fact -> surroundings.out().println("- " + fact));
+    checkRange("--moves", moves, 1, 10_000);
+    checkRange("--readers", readers, 1, 8);
+    checkRange("--rounds", rounds, 1, 1000);
+    checkRange("--warm-up", warmUp, 1, 3600);
+    printMachine();
     try (Workplace workplace = Workplace.in(surroundings.root())) {
       surroundings.err().println("starting a serverless cluster");
       PikaServers pika = PikaServers.prepare(surroundings.root(), workplace);

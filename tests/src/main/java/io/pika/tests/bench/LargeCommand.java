@@ -41,12 +41,12 @@ final class LargeCommand extends MeasuringCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    check(memory >= 288 && memory <= 1 << 20, "--memory must be from 288 to 1048576");
-    check(times >= 1 && times <= 1000, "--times must be from 1 to 1000");
-    check(value >= 16 && value <= 16_384, "--value must be from 16 to 16384");
-    check(pipeline >= 1 && pipeline <= 1000, "--pipeline must be from 1 to 1000");
-    check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
-    check(seconds >= 1 && seconds <= 3600, "--duration must be from 1 to 3600");
+    checkRange("--memory", memory, 288, 1 << 20);
+    checkRange("--times", times, 1, 1000);
+    checkRange("--value", value, 16, 16_384);
+    checkRange("--pipeline", pipeline, 1, 1000);
+    checkRange("--rounds", rounds, 1, 1000);
+    checkRange("--duration", seconds, 1, 3600);
     LargeData plan = new LargeData(memory * MEGABYTE, times, value, pipeline, rounds,
         Duration.ofSeconds(seconds));
     List<String> facts = new ArrayList<>(Machine.facts());

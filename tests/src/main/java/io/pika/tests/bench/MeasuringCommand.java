@@ -1,5 +1,7 @@
 package io.pika.tests.bench;
 
+import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -22,5 +24,18 @@ abstract class MeasuringCommand implements Callable<Integer> {
     if (!right) {
       throw new ParameterException(spec.commandLine(), problem);
     }
+  }
+
+  /** Both bounds are inclusive. */
+  final void checkRange(String option, int value, int min, int max) {
+    check(value >= min && value <= max, option + " must be from " + min + " to " + max);
+  }
+
+  final void checkRange(String option, List<Integer> values, int min, int max) {
+    values.forEach(value -> checkRange(option, value, min, max));
+  }
+
+  final void printMachine() throws IOException {
+    Machine.facts().forEach(fact -> surroundings.out().println("- " + fact));
   }
 }

@@ -58,14 +58,14 @@ final class MoveCommand extends MeasuringCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    check(megabytes >= 1 && megabytes <= 1 << 20, "--megabytes must be from 1 to 1048576");
-    check(valueBytes >= 16 && valueBytes <= 1 << 20, "--value must be from 16 to 1048576");
+    checkRange("--megabytes", megabytes, 1, 1 << 20);
+    checkRange("--value", valueBytes, 16, 1 << 20);
     check((long) megabytes * (1 << 20) / valueBytes < 100_000_000,
         "that are more than 99999999 keys: choose larger values");
-    check(clients >= 1 && clients <= 1000, "--clients must be from 1 to 1000");
-    check(rate >= 1 && rate <= 1_000_000, "--rate must be from 1 to 1000000");
-    check(after >= 1 && after <= 3600, "--after must be from 1 to 3600");
-    check(flood >= 0 && flood <= 1000, "--flood must be from 0 to 1000");
+    checkRange("--clients", clients, 1, 1000);
+    checkRange("--rate", rate, 1, 1_000_000);
+    checkRange("--after", after, 1, 3600);
+    checkRange("--flood", flood, 0, 1000);
     check(flood == 0 || skipRedis, "--flood needs --skip-redis, because its connections follow no redirects");
     MovePlan plan = new MovePlan(megabytes, valueBytes, clients, rate, BEFORE, Duration.ofSeconds(after),
         flood);

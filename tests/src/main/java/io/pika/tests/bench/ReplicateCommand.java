@@ -56,19 +56,18 @@ final class ReplicateCommand extends MeasuringCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    check(connections >= 1 && connections <= 10_000, "--connections must be from 1 to 10000");
-    check(pipelines.stream().allMatch(each -> each >= 1 && each <= 1000),
-        "--pipelines must be from 1 to 1000");
-    check(valueBytes >= 1 && valueBytes <= 1 << 20, "--value must be from 1 to 1048576");
-    check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
-    check(seconds >= 1 && seconds <= 3600, "--duration must be from 1 to 3600");
+    checkRange("--connections", connections, 1, 10_000);
+    checkRange("--pipelines", pipelines, 1, 1000);
+    checkRange("--value", valueBytes, 1, 1 << 20);
+    checkRange("--rounds", rounds, 1, 1000);
+    checkRange("--duration", seconds, 1, 3600);
     check(acks.matches("[0-2]|majority"), "--acks must be 0, 1, 2 or majority");
     check(log.matches("binlog|raft"), "--log must be binlog or raft");
     RunPlan plan = new RunPlan(List.of(Workload.SET), pipelines, List.of(valueBytes), connections, KEYS,
         Distribution.UNIFORM, rounds, Duration.ofSeconds(seconds), WARM_UP, Rival.NONE,
         RunPlan.Pacing.FULL);
     if (log.equals("raft")) {
-      Machine.facts().forEach(fact -> surroundings.out().println("- " + fact));
+      printMachine();
       AimTable results = new AimTable(surroundings.out());
       try (Workplace workplace = Workplace.in(surroundings.root())) {
         new RaftAndRanges(surroundings.root(), workplace, results).measure(plan);
@@ -121,17 +120,8 @@ final class ReplicateCommand extends MeasuringCommand {
       throws IOException, InterruptedException {
     List<Measurement> measured = new ArrayList<>();
     try (Comparison comparison = new Comparison(plan, ours, theirs)) {
-      comparison.run(new Comparison.Listener() {
-        @Override
-        public void measured(Measurement measurement) {
-          measured.add(measurement);
-        }
-
-        @Override
-        public void failed(Case subject, String why) {
-          surroundings.err().println(subject.title() + ": " + why);
-        }
-      });
+      comparison.run(measured::add,
+          (subject, why) -> surroundings.err().println(subject.title() + ": " + why));
     }
     return measured;
   }

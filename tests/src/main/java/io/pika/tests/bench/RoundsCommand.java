@@ -20,9 +20,9 @@ abstract class RoundsCommand extends MeasuringCommand {
 
   /** Checks the options and prints the head of the report. */
   final void begin() {
-    check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
+    checkRange("--rounds", rounds, 1, 1000);
     check(seconds >= 0.1 && seconds <= 3600, "--duration must be from 0.1 to 3600");
-    check(warmUp >= 0 && warmUp <= 3600, "--warm-up must be from 0 to 3600");
+    checkRange("--warm-up", warmUp, 0, 3600);
     surroundings.out().println("- " + Machine.load());
     surroundings.out().println("- in parentheses: the rate of the first column relative to this one");
   }

@@ -102,16 +102,14 @@ final class RunCommand extends MeasuringCommand {
   }
 
   private RunPlan plan() {
-    check(connections >= 1 && connections <= 10_000, "--connections must be from 1 to 10000");
+    checkRange("--connections", connections, 1, 10_000);
     int allKeys = keys != null ? keys : quick ? QUICK_KEYS : ALL_KEYS;
-    check(allKeys >= 100 && allKeys < 100_000_000, "--keys must be from 100 to 99999999");
-    check(pipelines.stream().allMatch(each -> each >= 1 && each <= 1000),
-        "--pipelines must be from 1 to 1000");
-    check(valueSizes.stream().allMatch(each -> each >= 1 && each <= 1 << 20),
-        "--value must be from 1 to 1048576");
-    check(memory >= 288 && memory <= 1 << 20, "--memory must be from 288 to 1048576");
+    checkRange("--keys", allKeys, 100, 99_999_999);
+    checkRange("--pipelines", pipelines, 1, 1000);
+    checkRange("--value", valueSizes, 1, 1 << 20);
+    checkRange("--memory", memory, 288, 1 << 20);
     int turns = rounds != null ? rounds : quick ? 3 : 5;
-    check(turns >= 1 && turns <= 1000, "--rounds must be from 1 to 1000");
+    checkRange("--rounds", turns, 1, 1000);
     List<Workload> chosen = commands != null ? commands : quick ? QUICK : List.of(Workload.values());
     return new RunPlan(chosen, pipelines, valueSizes, connections, allKeys, distribution, turns,
         time(duration != null ? duration : quick ? "1s" : "2s"),

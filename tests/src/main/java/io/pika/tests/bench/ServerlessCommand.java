@@ -87,7 +87,7 @@ final class ServerlessCommand extends MeasuringCommand {
       progress("finding or building " + baseline);
       baselineBuild = Optional.of(new Builds(surroundings.root()).obtain(baseline));
     }
-    Machine.facts().forEach(fact -> surroundings.out().println("- " + fact));
+    printMachine();
     try (Workplace workplace = Workplace.in(surroundings.root())) {
       progress("starting a serverless cluster");
       List<TenantCluster> clusters = new ArrayList<>();
@@ -118,13 +118,13 @@ final class ServerlessCommand extends MeasuringCommand {
   private void checkOptions() {
     check(deployment != Deployment.AUTO, "--on must be dedicated, shared or standalone");
     check(baselineDeployment != Deployment.AUTO, "--baseline-on must be dedicated, shared or standalone");
-    check(idleSeconds >= 1 && idleSeconds <= 3600, "--idle must be from 1 to 3600");
-    check(wakes >= 1 && wakes <= 10_000, "--wakes must be from 1 to 10000");
-    check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
-    check(seconds >= 1 && seconds <= 3600, "--duration must be from 1 to 3600");
-    check(warmUp >= 0 && warmUp <= 3600, "--warm-up must be from 0 to 3600");
-    check(bulkMegabytes >= 1 && bulkMegabytes <= 10_000, "--bulk must be from 1 to 10000");
-    check(afterWakeSeconds >= 1 && afterWakeSeconds <= 3600, "--after-wake must be from 1 to 3600");
+    checkRange("--idle", idleSeconds, 1, 3600);
+    checkRange("--wakes", wakes, 1, 10_000);
+    checkRange("--rounds", rounds, 1, 1000);
+    checkRange("--duration", seconds, 1, 3600);
+    checkRange("--warm-up", warmUp, 0, 3600);
+    checkRange("--bulk", bulkMegabytes, 1, 10_000);
+    checkRange("--after-wake", afterWakeSeconds, 1, 3600);
     check(
         parts.stream().noneMatch(Part::isLoad)
             || CurrentServer.VALKEY.program(surroundings.root()).isPresent(),

@@ -81,20 +81,20 @@ final class TenantsCommand extends MeasuringCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     check(tenantCount >= FEW_TENANTS && tenantCount <= 1_000_000, "--tenants must be from 100 to 1000000");
-    check(awakeCount >= 1 && awakeCount <= 10_000, "--awake must be from 1 to 10000");
-    check(arrivals >= 1 && arrivals <= 1000, "--arrivals must be from 1 to 1000");
-    check(intervalSeconds >= 1 && intervalSeconds <= 240, "--interval must be from 1 to 240");
+    checkRange("--awake", awakeCount, 1, 10_000);
+    checkRange("--arrivals", arrivals, 1, 1000);
+    checkRange("--interval", intervalSeconds, 1, 240);
     check(awakeSeconds >= intervalSeconds && awakeSeconds <= 3600,
         "--duration must be from --interval to 3600");
     check(!parts.contains(Part.SCALE) || deployment != Deployment.STANDALONE, "scale needs a cluster");
     check(tableCount >= 0, "--tables must not be negative");
-    check(connections >= 1 && connections <= 10_000, "--connections must be from 1 to 10000");
-    check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
+    checkRange("--connections", connections, 1, 10_000);
+    checkRange("--rounds", rounds, 1, 1000);
     check(
         !parts.contains(Part.SCALE)
             || (MinioServer.program().isPresent() && EtcdCluster.program().isPresent()),
         "scale needs etcd and minio; ./pika test installs them");
-    Machine.facts().forEach(fact -> surroundings.out().println("- " + fact));
+    printMachine();
     results.header();
     for (Part part : EnumSet.copyOf(parts)) {
       try (Workplace workplace = Workplace.in(surroundings.root())) {

@@ -54,16 +54,15 @@ final class TieringCommand extends MeasuringCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    check(megabytes >= 1 && megabytes <= 1_000_000, "--size must be from 1 to 1000000");
-    check(overwriteMegabytes >= 0 && overwriteMegabytes <= 1_000_000,
-        "--overwrite must be from 0 to 1000000");
-    check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
-    check(cacheMegabytes >= 1 && cacheMegabytes <= 1_000_000, "--cache must be from 1 to 1000000");
-    check(wakes >= 1 && wakes <= 10_000, "--wakes must be from 1 to 10000");
-    check(warmUp >= 0 && warmUp <= 3600, "--warm-up must be from 0 to 3600");
-    check(delays.stream().allMatch(delay -> delay >= 0 && delay <= 1000), "--delays must be from 0 to 1000");
+    checkRange("--size", megabytes, 1, 1_000_000);
+    checkRange("--overwrite", overwriteMegabytes, 0, 1_000_000);
+    checkRange("--rounds", rounds, 1, 1000);
+    checkRange("--cache", cacheMegabytes, 1, 1_000_000);
+    checkRange("--wakes", wakes, 1, 10_000);
+    checkRange("--warm-up", warmUp, 0, 3600);
+    checkRange("--delays", delays, 0, 1000);
     check(MinioServer.program().isPresent(), "minio is not installed; ./pika test installs it");
-    Machine.facts().forEach(fact -> surroundings.out().println("- " + fact));
+    printMachine();
     try (Workplace workplace = Workplace.in(surroundings.root())) {
       MinioServer minio = workplace.keep(MinioServer.start(workplace.directory("minio")));
       FaultProxy network = workplace.keep(FaultProxy.to(minio.port()));

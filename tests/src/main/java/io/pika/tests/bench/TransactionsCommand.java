@@ -36,7 +36,7 @@ final class TransactionsCommand extends RoundsCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    check(sizes.stream().allMatch(nodes -> nodes >= 1 && nodes <= 3), "--nodes must be from 1 to 3");
+    checkRange("--nodes", sizes, 1, 3);
     begin();
     for (int nodes : sizes) {
       try (Workplace workplace = Workplace.in(surroundings.root())) {

@@ -41,12 +41,12 @@ final class WriteCommand extends MeasuringCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    check(keys >= 1000 && keys < 100_000_000, "--keys must be from 1000 to 99999999");
-    check(value >= 16 && value <= 16_384, "--value must be from 16 to 16384");
-    check(pipeline >= 1 && pipeline <= 1000, "--pipeline must be from 1 to 1000");
-    check(memory >= 288 && memory <= 1 << 20, "--memory must be from 288 to 1048576");
-    check(seconds >= 2 && seconds <= 36_000, "--duration must be from 2 to 36000");
-    check(besideSeconds >= 1 && besideSeconds <= 36_000, "--beside must be from 1 to 36000");
+    checkRange("--keys", keys, 1000, 99_999_999);
+    checkRange("--value", value, 16, 16_384);
+    checkRange("--pipeline", pipeline, 1, 1000);
+    checkRange("--memory", memory, 288, 1 << 20);
+    checkRange("--duration", seconds, 2, 36_000);
+    checkRange("--beside", besideSeconds, 1, 36_000);
     List<String> facts = new ArrayList<>(Machine.facts());
     facts.add(String.format(Locale.ROOT,
         "memory: %dmb, fsync everysec, %,d keys with values of %d bytes, written at random; 50 connections, P%d, %d s; RocksDB with its"

@@ -5,7 +5,6 @@ import io.pika.tests.bench.load.Extent;
 import io.pika.tests.bench.load.Load;
 import io.pika.tests.bench.load.Outcome;
 import io.pika.tests.bench.load.Pace;
-import io.pika.tests.bench.load.PreparedRequests;
 import io.pika.tests.bench.load.SequentialDraw;
 import io.pika.tests.bench.load.TemplateRequests;
 import io.pika.tests.bench.server.Quiet;
@@ -38,8 +37,7 @@ public record Side(String name, Target target, int database, List<String> login)
   public Outcome run(Traffic traffic, Draw draw, Extent extent) throws IOException {
     try (Load load = Load.open(target.port(), traffic.connections())) {
       for (String command : login) {
-        load.run(new PreparedRequests(List.<String[]>of(command.split(" ", -1)), 1), Pace.CLOSED,
-            Extent.of(load.connections()), () -> 0);
+        load.onEachConnection(command.split(" ", -1));
       }
       return load
           .run(new TemplateRequests(traffic.batch(), draw, load.connections()), Pace.CLOSED, extent, () -> 0);

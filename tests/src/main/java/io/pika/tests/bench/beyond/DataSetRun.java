@@ -8,7 +8,6 @@ import io.pika.tests.bench.load.MixedRequests;
 import io.pika.tests.bench.load.MixedRequests.Choice;
 import io.pika.tests.bench.load.Outcome;
 import io.pika.tests.bench.load.Pace;
-import io.pika.tests.bench.load.PreparedRequests;
 import io.pika.tests.bench.load.Values;
 import java.io.IOException;
 import java.time.Duration;
@@ -114,8 +113,7 @@ final class DataSetRun {
     MixedRequests requests = new MixedRequests(choices, order.at(positions::key), values, clients);
     try (Load load = Load.open(database.target().port(), clients)) {
       for (String command : database.login()) {
-        load.run(new PreparedRequests(List.<String[]>of(command.split(" ", -1)), 1), Pace.CLOSED,
-            Extent.of(clients), () -> 0);
+        load.onEachConnection(command.split(" ", -1));
       }
       return timed(measured, time -> checkedRun(load, requests, time));
     }

@@ -62,6 +62,11 @@ public final class Load implements AutoCloseable {
     return new Run(requests, pace, extent, rss).go();
   }
 
+  /** Sends a command, such as a login, once on each connection: a run starts with one batch on each. */
+  public void onEachConnection(String... command) throws IOException {
+    run(new PreparedRequests(List.<String[]>of(command), 1), Pace.CLOSED, Extent.of(connections()), () -> 0);
+  }
+
   @Override
   public void close() throws IOException {
     for (Connection connection : connections) {

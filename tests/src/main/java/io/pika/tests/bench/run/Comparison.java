@@ -4,6 +4,8 @@ import io.pika.tests.bench.load.Pace;
 import io.pika.tests.bench.server.Target;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Runs the cases of a plan on two servers, in {@link Turns}. */
 public final class Comparison implements AutoCloseable {
@@ -19,14 +21,6 @@ public final class Comparison implements AutoCloseable {
     this.plan = plan;
     this.ours = new Contestant(ours, plan);
     this.theirs = new Contestant(theirs, plan);
-  }
-
-  /** Who hears of each case when it is done. */
-  public interface Listener {
-    void measured(Measurement measurement);
-
-    /** A server answered with an error, or not at all. */
-    void failed(Case subject, String why);
   }
 
   /** Loads the data ahead of {@link #run}, so that the caller can change where it resides. */
@@ -45,16 +39,22 @@ public final class Comparison implements AutoCloseable {
     }
   }
 
-  public void run(Listener listener) throws IOException, InterruptedException {
+  /**
+   * Reports each case when it is done.
+   *
+   * @param failed gets the cases in which a server answered with an error, or not at all
+   */
+  public void run(Consumer<Measurement> measured, BiConsumer<Case, String> failed)
+      throws IOException, InterruptedException {
     for (Case subject : plan.cases()) {
       try {
         ours.fill(subject);
         theirs.fill(subject);
         warmUp(subject);
         Measurement full = measure(subject, 0);
-        listener.measured(plan.pacing() == RunPlan.Pacing.FULL ? full : measure(subject, half(full)));
+        measured.accept(plan.pacing() == RunPlan.Pacing.FULL ? full : measure(subject, half(full)));
       } catch (IOException refused) {
-        listener.failed(subject, String.valueOf(refused.getMessage()));
+        failed.accept(subject, String.valueOf(refused.getMessage()));
         ours.connectAnew();
         theirs.connectAnew();
       }

@@ -30,8 +30,6 @@ final class Contestant implements AutoCloseable {
   private static final Duration QUIET = Duration.ofSeconds(3);
   private static final int CURSORS = 2000;
   private static final int UNDO_BATCH = 100;
-  /** Slower than a disk: what is filled need not be measured, and must not be refused. */
-  private static final double FILL_BYTES_PER_SECOND = 40 << 20;
 
   private final Target target;
   private final RunPlan plan;
@@ -47,9 +45,7 @@ final class Contestant implements AutoCloseable {
   private Load connect() throws IOException {
     Load opened = Load.open(target.port(), plan.connections());
     if (!target.table().isEmpty()) {
-      // A run starts with one batch on each connection.
-      Requests select = new PreparedRequests(List.<String[]>of(new String[]{"SELECT", target.table()}), 1);
-      opened.run(select, Pace.CLOSED, Extent.of(opened.connections()), () -> 0);
+      opened.onEachConnection("SELECT", target.table());
     }
     return opened;
   }

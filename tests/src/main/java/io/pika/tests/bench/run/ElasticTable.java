@@ -11,7 +11,6 @@ import io.pika.tests.bench.load.Extent;
 import io.pika.tests.bench.load.Load;
 import io.pika.tests.bench.load.Outcome;
 import io.pika.tests.bench.load.Pace;
-import io.pika.tests.bench.load.PreparedRequests;
 import io.pika.tests.bench.load.SequentialDraw;
 import io.pika.tests.bench.load.Template;
 import io.pika.tests.bench.load.TemplateRequests;
@@ -63,7 +62,7 @@ public final class ElasticTable implements AutoCloseable {
     this.path = "/tables/" + name;
     this.activations = new Activations(pika, api);
     this.load = Load.open(activations.activeTable(name).port(), CONNECTIONS);
-    onEachConnection("SELECT", name);
+    load.onEachConnection("SELECT", name);
     load.run(
         new TemplateRequests(Template.of("SET key:{key} {value}", RunPlan.USUAL_VALUE_BYTES),
             new SequentialDraw(1), CONNECTIONS, PIPELINE),
@@ -124,7 +123,7 @@ public final class ElasticTable implements AutoCloseable {
   }
 
   public Reads read(ReadConsistency consistency, Duration time) throws IOException {
-    onEachConnection("PKCONSISTENCY", consistency.name());
+    load.onEachConnection("PKCONSISTENCY", consistency.name());
     List<Long> writer = List.of(pika.process(writerName()).pid());
     long onReaders = pika.gatewayMetric(REPLICA_READS);
     double cpuSeconds = ProcessFigures.of(writer).cpuSeconds();
@@ -165,12 +164,6 @@ public final class ElasticTable implements AutoCloseable {
         new TemplateRequests(Template.of("GET key:{key}", 0), Distribution.UNIFORM.draw(KEYS, 1, 1),
             CONNECTIONS, PIPELINE),
         Pace.CLOSED, Extent.of(time), () -> 0);
-  }
-
-  /** A run starts with one batch on each connection. */
-  private void onEachConnection(String... command) throws IOException {
-    load.run(new PreparedRequests(List.<String[]>of(command), 1), Pace.CLOSED, Extent.of(CONNECTIONS),
-        () -> 0);
   }
 
   /** Writers first. */

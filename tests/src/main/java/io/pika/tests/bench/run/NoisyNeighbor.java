@@ -81,7 +81,7 @@ public final class NoisyNeighbor {
         beside.addAll(probeBeside(quiet, noise));
       }
     }
-    return new Result(p99(alone), p99(beside), errors);
+    return new Result(new Latencies(alone).p99(), new Latencies(beside).p99(), errors);
   }
 
   private List<Double> probeBeside(RespConnection quiet, List<Noise> noise)
@@ -129,9 +129,5 @@ public final class NoisyNeighbor {
       errors += reply.isError() ? 1 : 0;
     }
     return times;
-  }
-
-  private static double p99(List<Double> millis) {
-    return millis.stream().sorted().toList().get(Math.ceilDiv(99 * millis.size(), 100) - 1);
   }
 }

@@ -1,5 +1,7 @@
 package io.pika.tests.bench.run;
 
+import static io.pika.tests.bench.run.Activations.PASSWORD;
+
 import io.pika.testkit.process.AdminApi;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
@@ -20,7 +22,6 @@ import java.util.stream.Stream;
 
 /** Creates tenants and measures what they cost while they are idle. */
 public final class Tenants {
-  private static final String PASSWORD = "bench-secret";
   /** A creation waits for the next heartbeat of every node, so the rate follows from this. */
   private static final int CONCURRENT_REQUESTS = 256;
   private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
