@@ -419,7 +419,7 @@ export const en = {
   'reshard.discard': 'Delete the earlier history at the switch',
   'reshard.history-discarded': 'The history from before the switch is deleted.',
   'reshard.history-kept': 'The history from before the switch moves to a branch, which is billed and kept for {keptFor}. Restoring in place to such a time also restores the old slot count.',
-  'reshard.scan': 'A SCAN that runs across the switch can miss keys.',
+  'reshard.scan': 'A SCAN that runs across the switch starts again, and repeats keys.',
   'reshard.slots': 'New slot count',
   'reshard.writers': 'The number of writers is lowered to the new slot count.',
   'restore': 'Restore',

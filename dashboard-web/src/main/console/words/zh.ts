@@ -424,7 +424,7 @@ export const zh: Record<keyof typeof en, string> = {
   'reshard.discard': '切换时删除此前的历史',
   'reshard.history-discarded': '切换之前的历史会被删除。',
   'reshard.history-kept': '切换之前的历史会移到一个分支，该分支照常计费并保留 {keptFor}。原地还原到那段时间也会恢复原来的槽数。',
-  'reshard.scan': '跨越切换的 SCAN 可能漏掉一些键。',
+  'reshard.scan': '跨越切换的 SCAN 会从头开始，并重复返回一些键。',
   'reshard.slots': '新的槽数',
   'reshard.writers': '写入节点数会降到新的槽数。',
   'restore': '还原',

@@ -100,6 +100,10 @@ final class RangeRouter {
     return ScanCursor.at(topology.config().featureLevel());
   }
 
+  TableCursors cursors(Call call) {
+    return TableCursors.of(table(call), topology.config().featureLevel());
+  }
+
   /** As it is now; null: it is gone. */
   @Nullable
   Table table(Call call) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * | slot 16 | place in the slot 48 |     place 0: the slot's beginning; only its leader understands others
  * </pre>
  *
- * Clients see it as a {@link ScanCursor}. A range table is walked in key order, and only where MATCH can find keys.
+ * Clients see it through {@link TableCursors}. A range table is walked in key order, and only where MATCH can find keys.
  */
 final class ScanWalk implements RangeRouter.Answers {
   private static final int PLACE_BITS = ScanCursor.SLOT_SHIFT;
@@ -28,6 +28,7 @@ final class ScanWalk implements RangeRouter.Answers {
 
   private final RangeRouter ranges;
   private final ReplySink sink;
+  private final TableCursors cursors;
   private final JoinedArrays found = new JoinedArrays();
   private RangeRouter.Call call;
   /** Index of COUNT's value in the command; 0: not given. */
@@ -41,6 +42,7 @@ final class ScanWalk implements RangeRouter.Answers {
     this.ranges = ranges;
     this.call = call;
     this.sink = sink;
+    this.cursors = ranges.cursors(call);
     this.countAt = countAt(call.command());
     this.count = countAt == 0 ? DEFAULT_COUNT : Numbers.parseLong(call.command()[countAt]);
   }
@@ -64,7 +66,7 @@ final class ScanWalk implements RangeRouter.Answers {
 
   void start() {
     byte[] cursor = call.command()[1];
-    long from = ranges.cursors().fromClient(cursor(cursor));
+    long from = cursors.fromClient(cursor(cursor));
     if (from < 0) {
       sink.reply(Reply.error("ERR invalid cursor"));
     } else if (from >>> PLACE_BITS >= Table.MAX_SLOTS) {
@@ -181,8 +183,7 @@ final class ScanWalk implements RangeRouter.Answers {
   }
 
   private void finish(long cursor) {
-    sink.reply(
-        Reply.array(new Reply.Bulk(ascii(ranges.cursors().toClient(cursor))), found.join(call.protocol())));
+    sink.reply(Reply.array(new Reply.Bulk(ascii(cursors.toClient(cursor))), found.join(call.protocol())));
   }
 
   private void fail(Reply error) {

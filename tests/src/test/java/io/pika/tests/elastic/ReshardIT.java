@@ -25,10 +25,14 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -191,7 +195,7 @@ class ReshardIT {
       assertSameData(load);
 
       assertThat(pika(ExitCode.OK, "table reshard acme/db0 --slots 1 --no-verify --discard"))
-          .contains("can miss keys", "has 1 slot", "not verified");
+          .contains("repeats keys", "has 1 slot", "not verified");
       load.awaitWrites(100);
       assertSameData(load);
     }
@@ -224,6 +228,54 @@ class ReshardIT {
     System.out.println(output);
     assertThat(actual).as("%s", output).isEqualTo(exitCode);
     return output.toString();
+  }
+
+  @Test
+  void aScanAcrossAChangeOfTheSlotCountMissesNoKey() throws Exception {
+    cluster.createTable("scanned", Map.of("slots", 2, "crossSlot", "atomic"));
+    try (RespConnection client = cluster.connect("scanned")) {
+      List<String> keys = IntStream.range(0, 200).mapToObj(i -> "k" + i).toList();
+      client.call(Stream.concat(Stream.of("MSET"), keys.stream().flatMap(key -> Stream.of(key, "v")))
+          .toArray(String[]::new));
+      String withTwoSlots = Instant.now().toString();
+      assertScansSurvive(client, keys, "table reshard scanned --slots 4");
+      assertScansSurvive(client, keys, "table restore scanned --at " + withTwoSlots);
+      assertThat(cluster.processes().table("scanned").get("slots").asInt()).isEqualTo(2);
+      assertScansSurvive(client, keys, "table reshard scanned --slots 1");
+    }
+  }
+
+  /** Notes every cursor of a scan, and continues from each after the command: directly, and with one page in a script. */
+  private void assertScansSurvive(RespConnection client, List<String> keys, String command)
+      throws IOException {
+    Map<String, List<String>> seenByCursor = new LinkedHashMap<>();
+    List<String> seen = new ArrayList<>();
+    String next = "0";
+    do {
+      seenByCursor.put(next, List.copyOf(seen));
+      next = takePage(client.call("SCAN", next, "COUNT", "30"), seen);
+    } while (!next.equals("0"));
+    assertThat(seen).containsExactlyInAnyOrderElementsOf(keys);
+
+    pika(ExitCode.OK, command);
+
+    for (var stop : seenByCursor.entrySet()) {
+      for (String scan : List.of("SCAN %s COUNT 70",
+          "EVAL return(redis.call('SCAN',ARGV[1],'COUNT',70)) 0 %s")) {
+        List<String> all = new ArrayList<>(stop.getValue());
+        String cursor = takePage(client.call(scan.formatted(stop.getKey()).split(" ", -1)), all);
+        while (!cursor.equals("0")) {
+          cursor = takePage(client.call("SCAN", cursor, "COUNT", "70"), all);
+        }
+        assertThat(all).as("%s, then %s", command, scan.formatted(stop.getKey())).containsAll(keys);
+      }
+    }
+  }
+
+  /** Returns the next cursor. */
+  private static String takePage(RespValue page, List<String> keys) {
+    page.items().getLast().items().forEach(key -> keys.add(key.text()));
+    return page.items().getFirst().text();
   }
 
   /** One write has run and one has not, and the gateway cannot tell which until after the switch. */

@@ -90,9 +90,7 @@ public final class ReshardApi {
                 + ". Restoring in place to such a time also restores the old slot count."));
     notices.add(new Notice("cursors",
         "Change feed cursors get STALECURSOR after the switch. Their consumers must copy the table again."));
-    if (slots < table.slots()) {
-      notices.add(new Notice("scan", "A SCAN that runs across the switch can miss keys."));
-    }
+    notices.add(new Notice("scan", "A SCAN that runs across the switch starts again, and repeats keys."));
     if (slots > table.slots() && table.crossSlot() != CrossSlot.ATOMIC) {
       notices.add(new Notice("cross-slot-refused",
           "The cross-slot mode is not atomic, so commands whose keys end up in several slots can get CROSSSLOT."));

@@ -49,7 +49,7 @@ public final class OneSlotTableCommands {
     return switch (command) {
       case DBSIZE -> Reply.of(keys.keys());
       case KEYS -> matching(keys, ScanOptions.ofKeys(args));
-      case SCAN -> scan.run(keys, ScanOptions.query(args));
+      case SCAN -> scan.run(keys, ScanOptions.query(args), table.cursors().apply(keys.featureLevel()));
       case RANDOMKEY -> Reply.bulkOrNil(keys.randomKey(keys.random(random)));
       case FLUSHDB, FLUSHALL -> {
         takeFlushMode(args);

@@ -7,6 +7,8 @@ import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
 import io.pika.node.engine.task.Escalation;
 import io.pika.node.store.api.KeySpace;
+import io.pika.proxy.routing.TableCursors;
+import java.util.function.IntFunction;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -14,18 +16,21 @@ import org.jspecify.annotations.Nullable;
  * How a table is partitioned, for the handlers whose arguments do not name all their keys.
  *
  * @param isIndex whether a client may mean this table by a database index
+ * @param cursors by feature level
  */
-public record TableSlots(Partitioner partitioner, CrossSlot mode, LongPredicate isIndex) {
+public record TableSlots(Partitioner partitioner, CrossSlot mode, LongPredicate isIndex,
+    IntFunction<TableCursors> cursors) {
   public static final TableSlots ONE = new TableSlots(new HashSlots(1), CrossSlot.REFUSE);
 
   public TableSlots(Partitioner partitioner, CrossSlot mode) {
-    this(partitioner, mode, index -> index == 0);
+    this(partitioner, mode, index -> index == 0, level -> TableCursors.of(null, level));
   }
 
   public static TableSlots of(@Nullable Table table) {
     return table == null
         ? ONE
-        : new TableSlots(table.partitioner(), table.crossSlot(), index -> isIndex(table, index));
+        : new TableSlots(table.partitioner(), table.crossSlot(), index -> isIndex(table, index),
+            level -> TableCursors.of(table, level));
   }
 
   /** After a login that names a table, index 0 means that table. */
