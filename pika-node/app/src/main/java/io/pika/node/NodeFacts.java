@@ -1,6 +1,7 @@
 package io.pika.node;
 
 import io.netty.util.internal.PlatformDependent;
+import io.pika.core.disk.DiskId;
 import io.pika.core.disk.DiskProbe;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.Load;
@@ -36,6 +37,7 @@ public final class NodeFacts {
 
   private final @Nullable Store store;
   private final Path directory;
+  private final long diskId;
   private final DiskProbe probe;
   private final Supplier<List<String>> warnings;
   private volatile @Nullable NodeServer server;
@@ -53,6 +55,7 @@ public final class NodeFacts {
     this.store = store;
     this.warnings = warnings;
     this.directory = directory;
+    this.diskId = DiskId.of(directory);
     this.probe = probe;
     this.sizes = store == null ? null : new TableSizes(store, topology, heartbeatStream, System::nanoTime);
   }
@@ -84,7 +87,7 @@ public final class NodeFacts {
   }
 
   void reportDisk(HeartbeatRequest.Builder heartbeat) {
-    heartbeat.setDiskStalledMs(probe.stalledMs()).setDiskFull(probe.isFull());
+    heartbeat.setDiskStalledMs(probe.stalledMs()).setDiskFull(probe.isFull()).setDiskId(diskId);
   }
 
   /** A heartbeat goes out without them. */

@@ -3,29 +3,33 @@ package io.pika.manager.monitoring.status;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.manager.control.NodeReports;
 import io.pika.manager.control.Term;
-import java.util.List;
-import java.util.Objects;
+import io.pika.manager.state.cluster.NodeRecord;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.LongBinaryOperator;
-import java.util.function.ToLongFunction;
 
 /**
- * The memory and disk space of all live nodes. Each node reports its whole process and file system. The nodes of a standalone server share
- * both, so they count once.
+ * The memory and disk space of all live nodes. Each node reports its whole process and file system, and what nodes share counts once. A
+ * negative figure is unknown.
  */
 public record ResourceTotals(long memoryUsedBytes, long diskUsedBytes, long diskFreeBytes) {
   public static ResourceTotals of(Term term) {
-    List<HeartbeatRequest> heartbeats = term.state().nodes().stream()
-        .filter(node -> term.reports().of(node.id()).isAlive()).map(node -> term.reports().report(node.id()))
-        .filter(Objects::nonNull).map(NodeReports.Report::heartbeat).toList();
+    // The nodes of a standalone server are one process.
     LongBinaryOperator shared = term.serverless().sharing().hasDedicatedNodes() ? Long::sum : Math::max;
-    return new ResourceTotals(total(heartbeats, HeartbeatRequest::getMemoryUsedBytes, shared),
-        total(heartbeats, HeartbeatRequest::getDiskUsedBytes, Long::sum),
-        total(heartbeats, HeartbeatRequest::getDiskFreeBytes, shared));
-  }
-
-  /** A negative figure is unknown. */
-  private static long total(List<HeartbeatRequest> heartbeats, ToLongFunction<HeartbeatRequest> figure,
-      LongBinaryOperator combine) {
-    return heartbeats.stream().mapToLong(figure).filter(value -> value > 0).reduce(0, combine);
+    long memory = 0;
+    long used = 0;
+    Map<String, Long> freeByDisk = new HashMap<>();
+    for (NodeRecord node : term.state().nodes()) {
+      NodeReports.Report report = term.reports().report(node.id());
+      if (report != null && term.reports().of(node.id()).isAlive()) {
+        HeartbeatRequest heartbeat = report.heartbeat();
+        memory = shared.applyAsLong(memory, Math.max(0, heartbeat.getMemoryUsedBytes()));
+        used += Math.max(0, heartbeat.getDiskUsedBytes());
+        // Nodes that cannot identify their disk are taken to share that of their host.
+        freeByDisk.merge(heartbeat.getDiskId() == 0 ? node.info().host() : "#" + heartbeat.getDiskId(),
+            Math.max(0, heartbeat.getDiskFreeBytes()), Math::max);
+      }
+    }
+    return new ResourceTotals(memory, used, freeByDisk.values().stream().reduce(0L, shared::applyAsLong));
   }
 }

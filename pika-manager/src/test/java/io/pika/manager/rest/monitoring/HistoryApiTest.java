@@ -130,6 +130,21 @@ final class HistoryApiTest {
   }
 
   @Test
+  void theFreeSpaceOfADiskThatNodesShareCountsOnce() throws Exception {
+    // The last two nodes do not identify their disk, and have the same host.
+    long[] diskIds = {7, 7, 8, 0, 0};
+    long[] freeBytes = {100, 100, 20, 3, 3};
+    for (int i = 0; i < diskIds.length; i++) {
+      server.node(i + 1);
+      server.term().heard(i + 1, HeartbeatRequest.newBuilder().setNodeId(i + 1).setStartedAtMs(1)
+          .setDiskId(diskIds[i]).setDiskFreeBytes(freeBytes[i]).setDiskUsedBytes(1).build());
+    }
+
+    assertThat(get("/cluster").path("diskFreeBytes").asLong()).isEqualTo(123);
+    assertThat(get("/cluster").path("diskUsedBytes").asLong()).isEqualTo(5);
+  }
+
+  @Test
   void anAlertSaysWhatToDoAndSinceWhen() throws Exception {
     server.node(1);
     server.term().heard(1,
