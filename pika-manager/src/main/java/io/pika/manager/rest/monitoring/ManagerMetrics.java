@@ -19,6 +19,7 @@ import io.pika.manager.monitoring.status.RolloutStatus;
 import io.pika.manager.monitoring.status.ServerlessStatus;
 import io.pika.manager.plan.Alert;
 import io.pika.manager.plan.Health;
+import io.pika.manager.rest.serverless.TestBranchesApi;
 import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
@@ -47,6 +48,8 @@ public final class ManagerMetrics {
     gauge("pika_tables", "Tables, including those being dropped", term -> term.state().tables().size());
     gauge("pika_history_views", "Hidden branches that serve PKASOF",
         term -> term.state().tables().values().stream().filter(TableRecord::isView).count());
+    gauge("pika_test_branches", "Test branches, including those being dropped",
+        term -> term.state().tables().values().stream().filter(TestBranchesApi::isTestBranch).count());
     gauge("pika_tenants", "Tenants, without the default one", term -> term.state().tenants().size());
     gauge("pika_metadata_used_bytes",
         "Estimated heap of tables, users, functions, tenants, tokens and accounts",

@@ -96,9 +96,11 @@ public final class TestBranchesApi {
 
   private static List<TableRecord> inPhase(Term term, int tenant, Phase phase) {
     return term.state().tablesSharingCompute(tenant).stream()
-        .filter(table -> table.asServerless().phase() == phase
-            && table.details().lineage() != null && NAME.matcher(TenantNames.localOf(table.name())).matches())
-        .toList();
+        .filter(table -> table.asServerless().phase() == phase && isTestBranch(table)).toList();
+  }
+
+  public static boolean isTestBranch(TableRecord table) {
+    return table.details().lineage() != null && NAME.matcher(TenantNames.localOf(table.name())).matches();
   }
 
   /** The job's last step waits until the gateways know the branch. */

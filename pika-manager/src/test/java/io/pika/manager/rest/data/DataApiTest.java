@@ -112,6 +112,9 @@ class DataApiTest {
     assertThat(table.path("state").asString()).isEqualTo("ready");
     assertThat(table.path("password").asBoolean()).isTrue();
     assertThat(table.findValuesAsString("expiresAt")).containsExactly(branch.path("expiresAt").asString());
+    assertThat(
+        cluster.server.call(cluster.server.token(Role.VIEWER), "GET", "/metrics", "").response().body())
+        .contains("\npika_test_branches 1.0\n");
     acme.refused("POST", "/tables/orders/test-branches", "{'ttl':'never'}", "invalid_field");
     acme.refused("POST", "/tables/shop/test-branches", "", "table_not_found");
   }
