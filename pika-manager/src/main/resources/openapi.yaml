@@ -1414,7 +1414,7 @@ components:
         liveBytes: {type: integer, description: "The part of storedBytes that is live data, estimated"}
         garbageBytes: {type: integer, description: "The rest of storedBytes: overwritten or deleted, and not merged away yet"}
         historyBytes: {type: integer, description: What only the restore window needs in the object store}
-        shortenedBy: {type: string, enum: [age, history-limit, disk-space, earlier-retention], description: Why the window is shorter than the retention; absent if it is not}
+        shortenedBy: {type: string, enum: [age, history-limit, disk-space, reshard, earlier-retention], description: Why the window is shorter than the retention; absent if it is not}
         points: {type: array, description: Write activity since the previous point, items: {type: object, properties: {at: {type: string, format: date-time}, writtenBytes: {type: integer}}}}
         branches: {type: array, items: {$ref: "#/components/schemas/Branch"}}
     StoredTable:

@@ -27,3 +27,7 @@ export interface AccessToken extends Endpoint {
   password: string;
   token: string;
 }
+
+export interface TestBranch extends AccessToken {
+  expiresAt: string;
+}

@@ -1,5 +1,5 @@
 /** Every route that the console uses, and the only place that knows their paths. */
-import type { AccessToken, Commands, Endpoint, Result } from './data';
+import type { AccessToken, Commands, Endpoint, Result, TestBranch } from './data';
 import type { Bounds, ComputeClass, RaftGroup, ReadConsistency, Regions, Rollout, RolloutScope, Scaling, Standby } from './elastic';
 import type { KeyRange } from './ranges';
 import { path, request, type Query } from './request';
@@ -135,6 +135,7 @@ export const branches = {
   timeline: (table: string) => get<Timeline>(`/tables${path(table)}/timeline`),
   family: (table: string) => get<{ tables: Branch[] }>(`/tables${path(table)}/branches`).then((answer) => answer.tables),
   create: (table: string, branch: NewBranch) => post<Job>(`/tables${path(table)}/branches`, branch),
+  createForTest: (table: string) => post<TestBranch>(`/tables${path(table)}/test-branches`, {}),
   restore: (table: string, restore: InPlaceRestore) => post<Job>(`/tables${path(table)}/restore`, restore),
   reset: (table: string, kept: Kept) => post<Job>(`/tables${path(table)}/reset`, kept),
   setTtl: (table: string, ttl: string, seen?: Seen) => put<Table>(`/tables${path(table)}/ttl`, { ttl }, seen),

@@ -16,7 +16,7 @@ export interface Timeline {
   earliestRestore?: string;
   latest: string;
   /** Why the window is shorter than the retention. */
-  shortenedBy?: 'age' | 'history-limit' | 'disk-space' | 'earlier-retention';
+  shortenedBy?: 'age' | 'history-limit' | 'disk-space' | 'reshard' | 'earlier-retention';
   points: { at: string; writtenBytes: number }[];
   branches: { id: number; name: string; at?: string }[];
 }

@@ -1,5 +1,6 @@
 /** A serverless table's restore window, branch tree, retention and TTL. */
 import { useState } from 'preact/hooks';
+import type { TestBranch } from '../api/data';
 import { branches as api } from '../api/manager';
 import type { Branch, Lineage } from '../api/restore';
 import type { Table } from '../api/types';
@@ -7,6 +8,7 @@ import { readTime, requestTime } from '../derive/times';
 import { useAsked } from '../live/asked';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
+import { Credentials } from '../ui/credentials';
 import { note, useOrder } from '../ui/orders';
 import { Answer, Badge, Button, Card, For, Text, Trouble } from '../ui/parts';
 import { TimeField, WindowChart } from '../ui/point-in-time';
@@ -54,10 +56,27 @@ export function TableBranches({ table }: { table: Table }) {
         <Card title={t('branch.tree')} class="branch-tree">
           <Answer asked={family}>{(tables) => <Tree tables={tables} current={table.name} />}</Answer>
         </Card>
+        <For role="operator"><ForTest key={table.name} table={table} onCreated={family.again} /></For>
         <For role="operator"><Retention key={retention} table={table} saved={retention} /></For>
         {table.lineage?.kind === 'branch' && <For role="operator"><Expiry table={table} /></For>}
       </div>
     </>
+  );
+}
+
+function ForTest({ table, onCreated }: { table: Table; onCreated: () => void }) {
+  const [made, setMade] = useState<TestBranch>();
+  const [create, order] = useOrder(() => api.createForTest(table.name), (branch) => {
+    setMade(branch);
+    onCreated();
+  });
+  return (
+    <Card title={t('branch.test')} class="stack">
+      <p class="prose">{made ? t('branch.testMade', { name: made.name, time: say.clock(made.expiresAt) }) : t('branch.testAbout')}</p>
+      {made && <Credentials login={made} />}
+      <Trouble error={order.error} />
+      <footer><Button busy={order.busy} onClick={() => void create()}>{t('branch.testCreate')}</Button></footer>
+    </Card>
   );
 }
 

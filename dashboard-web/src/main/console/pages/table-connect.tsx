@@ -8,6 +8,7 @@ import { snippets } from '../data/snippets';
 import { localName, tenantOf } from '../derive/tenants';
 import { useAsked } from '../live/asked';
 import { Copyable } from '../ui/copyable';
+import { Credentials } from '../ui/credentials';
 import { Confirm } from '../ui/dialog';
 import { useOrder } from '../ui/orders';
 import { Answer, Button, Card, For, Select, Switch, Text, Trouble } from '../ui/parts';
@@ -72,12 +73,7 @@ function Tokens({ table, made, onMade, children }: { table: string; made?: Acces
         <Button kind="main" type="submit" busy={order.busy}>{t('connect.create')}</Button>
       </form>
       <Trouble error={order.error} />
-      {made && (
-        <>
-          <p class="notice warning" role="alert">{t('connect.once')}</p>
-          <Copyable text={[`REDIS_URL=${made.url}`, ...(made.httpUrl ? [`UPSTASH_REDIS_REST_URL=${made.httpUrl}`, `UPSTASH_REDIS_REST_TOKEN=${made.token}`] : [])].join('\n')} />
-        </>
-      )}
+      {made && <Credentials login={made} />}
       <Answer asked={users}>{(all) => (
         <ul class="token-list">{all.map((user) => <li key={user.name}><code>{user.name}</code><Button kind="bare" onClick={() => setRevoking(user.name)}>{t('connect.revoke')}</Button></li>)}</ul>
       )}</Answer>

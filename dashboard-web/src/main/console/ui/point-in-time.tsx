@@ -40,7 +40,7 @@ export function WindowChart({ timeline, at, onChoose }: { timeline: Timeline; at
       <input type="range" min={first} max={last} value={time.kind === 'exact' ? time.ms / 1000 : last} aria-label={t('restore.window')} aria-valuetext={chosen}
         onInput={(event) => choose(event.currentTarget.valueAsNumber)} />
       <p><small>{say.clock(Math.min(first * 1000, Date.parse(timeline.latest)))}</small><b>{chosen}</b><small>{say.clock(timeline.latest)}</small></p>
-      {timeline.shortenedBy && <div class={timeline.shortenedBy === 'age' ? 'hint' : 'notice warning'}>{t(`shortened.${timeline.shortenedBy}`)}</div>}
+      {timeline.shortenedBy && <div class={['age', 'reshard'].includes(timeline.shortenedBy) ? 'hint' : 'notice warning'}>{t(`shortened.${timeline.shortenedBy}`)}</div>}
     </div>
   );
 }

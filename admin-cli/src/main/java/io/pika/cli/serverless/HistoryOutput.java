@@ -63,6 +63,7 @@ public final class HistoryOutput {
               case "age" -> ", since the table was created";
               case "history-limit" -> ", shortened by the history limit";
               case "disk-space" -> ", shortened for lack of disk space";
+              case "reshard" -> ", since the table was resharded";
               case "earlier-retention" -> ", because the retention was shorter";
               default -> "";
             };

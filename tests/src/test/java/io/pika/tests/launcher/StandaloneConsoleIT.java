@@ -189,6 +189,10 @@ final class StandaloneConsoleIT {
   private static RespConnection connectWithNewToken(BrowserTab tab) throws IOException {
     tab.page().getByLabel("Name").fill("web" + tab.screen().width);
     tab.button("Create token").click();
+    return connectAsShown(tab);
+  }
+
+  private static RespConnection connectAsShown(BrowserTab tab) throws IOException {
     String line = tab.withText(".secret", "REDIS_URL=").innerText().lines().findFirst().orElseThrow();
     String[] login = URI.create(line.substring("REDIS_URL=".length())).getUserInfo().split(":", 2);
     RespConnection application = RespConnection.open("127.0.0.1", server.port(), ServerlessCluster.TIMEOUT);
@@ -200,6 +204,46 @@ final class StandaloneConsoleIT {
       }
     });
     return application;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aTenantReshardsItsDatabaseAndBranchesItForATest(Screen screen) throws IOException {
+    String tenant = "grows" + screen.width;
+    server.createTenant(tenant);
+    server.api()
+        .put("/accounts/" + tenant + "%2Fdev", Map.of("role", "operator", "password", ACCOUNT_PASSWORD))
+        .good();
+    try (RespConnection application = server.connect(tenant)) {
+      application.call("EVAL", "for i = 1, 500 do redis.call('HSET', 'user:' .. i, 'n', i) end", "0");
+      BrowserTab tab = logIn(screen, Map.of("account", tenant + "/dev", "password", ACCOUNT_PASSWORD));
+      Page page = tab.page();
+      page.navigate("/tables/db0/settings");
+      tab.button("Reshard table").click();
+      assertThat(page.getByLabel("New slot count")).hasValue("2");
+      assertThat(page.locator("dialog")).containsText("STALECURSOR");
+      tab.checkLayout("reshard-dialog");
+      tab.submit();
+      Locator outcome = tab.withText(".card", "Slots: 2").locator(".notice");
+      outcome.waitFor();
+      assertThat(outcome).containsText("Done");
+      outcome.evaluate("notice => notice.scrollIntoView({ block: 'center' })");
+      tab.checkLayout("resharded");
+      assertThat(application.call("DBSIZE").number()).isEqualTo(500);
+      for (int i = 1; i <= 500; i++) {
+        assertThat(application.call("HGET", "user:" + i, "n").text()).isEqualTo(Integer.toString(i));
+      }
+
+      page.navigate("/tables/db0/branches");
+      assertThat(page.getByText("The window starts when the table was resharded.")).isVisible();
+      tab.button("Create test branch").click();
+      try (RespConnection test = connectAsShown(tab)) {
+        assertThat(test.call("DEL", "user:1").number()).isOne();
+      }
+      assertThat(application.call("EXISTS", "user:1").number()).isOne();
+      assertThat(page.locator(".branch-tree")).containsText("test-");
+      tab.checkLayout("test-branch");
+    }
   }
 
   @ParameterizedTest

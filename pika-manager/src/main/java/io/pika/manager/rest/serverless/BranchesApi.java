@@ -181,7 +181,7 @@ public final class BranchesApi {
         .put("liveBytes", window.getUploaded().getBytes() - window.getUploaded().getGarbageBytes())
         .put("garbageBytes", window.getUploaded().getGarbageBytes());
     ShortWindow
-        .of(window, retentionMs, table.createdAtMs(),
+        .of(window, retentionMs, table.createdAtMs(), table.asServerless().historyFromMs(),
             Tiering.ofTable(call.term(), table.id()).orElse(TableTiering.getDefaultInstance()))
         .ifPresent(reason -> json.put("shortenedBy", Views.word(reason)));
     // A restore in place can reach further back than a branch: into the state that an earlier restore has replaced.

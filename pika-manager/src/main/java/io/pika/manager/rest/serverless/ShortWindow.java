@@ -10,6 +10,8 @@ enum ShortWindow {
   AGE,
   HISTORY_LIMIT,
   DISK_SPACE,
+  /** The history from before the switch is in the replaced state. */
+  RESHARD,
   /** The history expired while the retention was shorter. */
   EARLIER_RETENTION;
 
@@ -17,7 +19,8 @@ enum ShortWindow {
   private static final long CLOCK_SKEW_MS = 2000;
 
   /** @param tiering the default instance if no server reports the table */
-  static Optional<ShortWindow> of(Window window, long retentionMs, long createdMs, TableTiering tiering) {
+  static Optional<ShortWindow> of(Window window, long retentionMs, long createdMs, long historyFromMs,
+      TableTiering tiering) {
     if (window.getToMs() - window.getFromMs() >= retentionMs - CLOCK_SKEW_MS) {
       return Optional.empty();
     }
@@ -27,9 +30,10 @@ enum ShortWindow {
     if (tiering.getLimitedByDisk()) {
       return Optional.of(DISK_SPACE);
     }
-    return Optional
-        .of(window.getFromMs() <= window.getUploaded().getHistoryLimitedMs()
-            ? HISTORY_LIMIT
-            : EARLIER_RETENTION);
+    if (window.getFromMs() <= window.getUploaded().getHistoryLimitedMs()) {
+      return Optional.of(HISTORY_LIMIT);
+    }
+    // A full object store also sets historyFromMs, but only to where the window began already.
+    return Optional.of(window.getFromMs() <= historyFromMs ? RESHARD : EARLIER_RETENTION);
   }
 }

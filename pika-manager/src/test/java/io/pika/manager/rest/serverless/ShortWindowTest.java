@@ -16,7 +16,7 @@ class ShortWindowTest {
   private static Optional<String> reason(long fromMs, long limitedMs, long createdMs, TableTiering tiering) {
     Window.Builder window = Window.newBuilder().setFromMs(fromMs).setToMs(100_000);
     window.getUploadedBuilder().setHistoryLimitedMs(limitedMs);
-    return ShortWindow.of(window.build(), 60_000, createdMs, tiering).map(Views::word);
+    return ShortWindow.of(window.build(), 60_000, createdMs, 0, tiering).map(Views::word);
   }
 
   @Test
