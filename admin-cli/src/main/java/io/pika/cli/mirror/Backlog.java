@@ -73,13 +73,18 @@ final class Backlog {
     record Copied() implements Outcome {}
 
     record Differs(String how) implements Outcome {}
+
+    /** A server has refused the read or the write. Unlike a difference, a concurrent change does not explain that. */
+    record Refused(String error) implements Outcome {}
   }
+
+  private record Difference(Outcome outcome, String how) {}
 
   private final LongSupplier nanoClock;
   private final long maxBytes;
   private final Map<Bytes, Task> changed = new LinkedHashMap<>();
   private final Map<Bytes, Task> unchecked = new LinkedHashMap<>();
-  private final Map<Bytes, String> different = new LinkedHashMap<>();
+  private final Map<Bytes, Difference> different = new LinkedHashMap<>();
   private final Set<Bytes> busy = new HashSet<>();
   private final Map<Bytes, Task> recopying = new HashMap<>();
   private final Map<Bytes, Long> restsUntilNanos = new HashMap<>();
@@ -243,20 +248,21 @@ final class Backlog {
             scheduleCheck(task.key(), 0);
           }
         }
-        case Outcome.Differs(String how) -> repairAgain(task, how);
+        case Outcome.Differs differs -> repairAgain(task, new Difference(differs, differs.how()));
+        case Outcome.Refused refused -> repairAgain(task, new Difference(refused, refused.error()));
       }
     }
   }
 
-  private void repairAgain(Task task, String how) {
+  private void repairAgain(Task task, Difference difference) {
     if (task.repairs() < MAX_REPAIRS) {
       queuedBytes -= unchecked.remove(task.key()) == null ? 0 : bytes(task.key());
       scheduleCheck(task.key(), task.repairs() + 1);
     } else if (different.size() == MAX_DIFFERENT) {
       fail(new IOException("over " + Cells.count(MAX_DIFFERENT, "keys") + " cannot be copied, such as "
-          + Tally.shown(task.key().array()) + ": " + how));
+          + Tally.shown(task.key().array()) + ": " + difference.how()));
     } else if (!changed.containsKey(task.key())) {
-      different.put(task.key(), how);
+      different.put(task.key(), difference);
     }
   }
 
@@ -289,20 +295,22 @@ final class Backlog {
     }
   }
 
-  /** The keys that were reported since the stop. They no longer count as different. */
+  /** The keys that were reported since the stop. They no longer count as different, unless they were refused. */
   synchronized List<Bytes> takeLate() {
     List<Bytes> keys = List.copyOf(late);
     late.clear();
     for (Bytes key : keys) {
       queuedBytes -= bytes(key);
-      different.remove(key);
+      different.computeIfPresent(key,
+          (_, known) -> known.outcome() instanceof Outcome.Refused ? known : null);
     }
     return keys;
   }
 
   synchronized List<Tally.Failure> different() {
     return different.entrySet().stream()
-        .map(each -> new Tally.Failure(Tally.shown(each.getKey().array()), each.getValue())).toList();
+        .map(each -> new Tally.Failure(Tally.shown(each.getKey().array()), each.getValue().how()))
+        .toList();
   }
 
   synchronized int differentKeys() {

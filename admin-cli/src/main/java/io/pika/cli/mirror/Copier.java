@@ -178,13 +178,17 @@ final class Copier implements AutoCloseable {
 
     private Outcome refused(int at, String error) throws RedisTrouble {
       findings.refused(keys.get(at), error);
-      return new Outcome.Differs(error);
+      return failed(error, error);
+    }
+
+    private static Outcome failed(String error, String message) {
+      return Findings.isRefusal(error) ? new Outcome.Refused(message) : new Outcome.Differs(message);
     }
 
     /** The outcome if the write, which any but an equal key needs, succeeds. */
     private Outcome judge(int at) throws IOException {
       if (wanted.get(at) instanceof Content.Unreadable(String error)) {
-        return new Outcome.Differs("the source replies " + error);
+        return failed(error, "the source replies " + error);
       }
       if (job != Job.CHECK) {
         return Outcome.COPIED;

@@ -96,9 +96,14 @@ final class Findings {
     tally.written(kind);
   }
 
-  /** Throws if the user has asked to stop at the first refusal. A key whose type has just changed is no refusal. */
+  /** False for the error of a key whose type has just changed. */
+  static boolean isRefusal(String error) {
+    return !error.startsWith("WRONGTYPE");
+  }
+
+  /** Throws if the user has asked to stop at the first refusal. */
   void refused(byte[] key, String error) throws RedisTrouble {
-    if (!error.startsWith("WRONGTYPE")) {
+    if (isRefusal(error)) {
       tally.stopIfAsked("cannot copy the key " + Tally.shown(key) + ": " + error);
     }
   }

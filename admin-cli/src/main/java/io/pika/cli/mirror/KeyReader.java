@@ -27,12 +27,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads keys from one server. A batch takes one round trip if it has only short strings, and at most five. A read is not atomic: a key
- * that changes meanwhile can yield a mix, and the feed reports it again. For one thread.
+ * Reads keys from one server. A batch takes one round trip if it has only short strings. A read is not atomic: a key that changes meanwhile
+ * can yield a mix, and the feed reports it again. For one thread.
  */
 final class KeyReader {
   private static final int MAX_STRING_BYTES = 32 << 10;
   private static final int MAX_ELEMENTS = 256;
+  /** Of the collections in one batch. */
+  private static final long MAX_BATCH_BYTES = 8 << 20;
+  private static final int FIRST_WINDOW_KEYS = 16;
   private static final long NO_KEY = -2;
   private static final byte[] GETRANGE = ascii("GETRANGE");
   private static final byte[] ZERO = ascii("0");
@@ -71,7 +74,7 @@ final class KeyReader {
     ask(open(all), each -> command("TYPE", each.key), this::takeType);
     ask(open(all), each -> command(LiveKeys.sizeCommand(each.kind), each.key), KeyReader::takeSize);
     List<Reading> small = open(all);
-    ask(small, KeyReader::valueCommand, KeyReader::takeValue);
+    readValues(small);
     if (readsFieldExpiry) {
       ask(small.stream().filter(each -> each.kind == Kind.HASH && each.content instanceof Content.Small)
           .toList(),
@@ -106,6 +109,25 @@ final class KeyReader {
             : new Content.Small(Kind.STRING, each.expireAtMs, List.of(bytes), List.of());
       }
     }
+  }
+
+  /**
+   * The size of a collection's elements shows only when they are read. So the values are requested in growing windows, which keeps the server's
+   * output buffer small too, and those beyond the batch's limit count as large.
+   */
+  private void readValues(List<Reading> readings) throws IOException {
+    long[] bytes = {0};
+    int from = 0;
+    while (from < readings.size() && bytes[0] < MAX_BATCH_BYTES) {
+      int to = Math.min(readings.size(), 2 * from + FIRST_WINDOW_KEYS);
+      ask(readings.subList(from, to), KeyReader::valueCommand, (reading, value) -> {
+        if (bytes[0] < MAX_BATCH_BYTES) {
+          bytes[0] += takeValue(reading, value);
+        }
+      });
+      from = to;
+    }
+    open(readings).forEach(each -> each.content = new Content.Large(each.kind, each.expireAtMs));
   }
 
   private static List<Reading> open(List<Reading> all) {
@@ -158,7 +180,8 @@ final class KeyReader {
     };
   }
 
-  private static void takeValue(Reading reading, RedisReply value) throws IOException {
+  /** Returns its size in bytes. */
+  private static long takeValue(Reading reading, RedisReply value) throws IOException {
     List<byte[]> words = new ArrayList<>();
     if (!(value instanceof RedisReply.Nil)) {
       for (RedisReply word : reading.kind == Kind.STRING ? List.of(value) : value.items()) {
@@ -168,6 +191,7 @@ final class KeyReader {
     reading.content = words.isEmpty()
         ? Content.ABSENT
         : new Content.Small(reading.kind, reading.expireAtMs, words, List.of());
+    return words.stream().mapToLong(word -> word.length).sum();
   }
 
   private static List<byte[]> words(Reading hash) {

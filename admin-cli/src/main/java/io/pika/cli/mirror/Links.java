@@ -32,6 +32,7 @@ final class Links implements AutoCloseable {
     if (connection == null) {
       connection = server.connector().open();
       connections.put(server, connection);
+      connection.timeOutWrites();
       if (server.hasRestarted(connection)) {
         backlog.gap(server + " has restarted");
       }

@@ -17,6 +17,7 @@ import io.pika.cli.transfer.Meter;
 import io.pika.cli.transfer.Place;
 import io.pika.cli.transfer.StateFile;
 import io.pika.cli.transfer.Tally;
+import io.pika.proxy.protocol.Glob;
 import io.pika.proxy.rdb.FieldTtls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,7 +61,10 @@ public final class MirrorImport {
     if (source.servers().getFirst().dialect() == Dialect.TABLE) {
       throw new IOException("a table of Pika Serverless cannot be followed; import it without --follow");
     }
-    MirrorCheckpoint checkpoint = MirrorCheckpoint.load(statePath(), address + ", database " + database,
+    // A resumed import deletes keys that only the table has, which is safe only for the keys that the first run took.
+    Glob match = options.choice().match();
+    MirrorCheckpoint checkpoint = MirrorCheckpoint.load(statePath(),
+        address + ", database " + database + (match == null ? "" : ", keys " + match),
         options.table().identity());
     List<ChangeFeed> feeds = checkpoint.chooseFeeds(source, choice);
     if (options.dryRun()) {

@@ -38,7 +38,7 @@ public final class RedisConnection implements AutoCloseable {
 
   private final Socket socket;
   private final InputStream in;
-  private final OutputStream out;
+  private OutputStream out;
 
   private RedisConnection(Socket socket) throws IOException {
     this.socket = socket;
@@ -237,6 +237,12 @@ public final class RedisConnection implements AutoCloseable {
 
   public void replyTimeout(Duration timeout) throws IOException {
     socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+  }
+
+  /** From now on, the reply timeout also ends a write that makes no progress. */
+  public void timeOutWrites() throws IOException {
+    out.flush();
+    out = new BufferedOutputStream(new TimedOutput(socket), BUFFER_BYTES);
   }
 
   /** What comes is read by somebody else from now on. */

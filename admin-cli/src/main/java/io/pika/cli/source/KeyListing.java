@@ -45,7 +45,7 @@ public final class KeyListing {
             Integer.toString(count))
         : connection.call("SCAN", place.cursor(), "COUNT", Integer.toString(count));
     if (reply.isError()) {
-      throw new RedisTrouble(Patience.isPassing(reply.text())
+      throw new RedisTrouble(Patience.isPassing(reply.text()) || reply.text().startsWith("THROTTLED")
           ? reply.text()
           : "the source refuses to list its keys: " + reply.text());
     }

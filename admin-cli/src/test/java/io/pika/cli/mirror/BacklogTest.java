@@ -91,6 +91,21 @@ class BacklogTest {
   }
 
   @Test
+  void aChangeAfterTheStopExplainsADifferenceButNotARefusal() {
+    backlog.stop();
+    for (Outcome outcome : List.of(new Outcome.Differs("racing"), new Outcome.Refused("OOM"))) {
+      backlog.suspect(KEY);
+      for (int i = 0; i < 4; i++) {
+        work(Job.CHECK, outcome);
+      }
+      backlog.changed(KEY, now);
+
+      assertThat(backlog.takeLate()).containsExactly(KEY);
+      assertThat(backlog.differentKeys()).isEqualTo(outcome instanceof Outcome.Refused ? 1 : 0);
+    }
+  }
+
+  @Test
   void tooManyChangedKeysBecomeAGap() {
     for (int i = 0; i < 100; i++) {
       backlog.changed(Bytes.of("key" + i), now);

@@ -1,5 +1,6 @@
 package io.pika.proxy.protocol;
 
+import java.nio.charset.StandardCharsets;
 import java.util.function.IntConsumer;
 
 /**
@@ -24,6 +25,12 @@ public final class Glob {
   public Glob(byte[] pattern) {
     this.pattern = pattern;
     this.everything = pattern.length == 1 && pattern[0] == '*';
+  }
+
+  /** The pattern, read as UTF-8. */
+  @Override
+  public String toString() {
+    return new String(pattern, StandardCharsets.UTF_8);
   }
 
   /** False also where that takes too long to find out: for who has nobody to tell. */

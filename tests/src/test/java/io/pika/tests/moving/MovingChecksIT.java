@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** How a follower without replication chooses its feed, notices what the feed hides, and decides its exit code. */
@@ -146,6 +147,31 @@ class MovingChecksIT extends MovingFixture {
           .contains("--replace kept 1 key that the source does not have: a2");
       assertThat(table.snapshot()).containsOnlyKeys("a1", "a2");
       assertThat(table.send("GET a1").text()).isEqualTo("new");
+    }
+  }
+
+  @Test
+  void anImportIsNotResumedWithAnotherPattern() throws IOException {
+    try (RedisServer redis = redis()) {
+      Endpoint server = redis::connect;
+      server.send("SET a1 new");
+      table.send("SET b1 own");
+      Transfer transfer = importFrom(redis.port()).with("--replace");
+      transfer.follow("--match", "a*").kill();
+      assertThat(transfer.run(4, "--until-caught-up")).contains("keys a*", "delete it");
+      transfer.run(0, "--until-caught-up", "--match", "a*");
+      assertThat(table.snapshot()).containsOnlyKeys("a1", "b1");
+    }
+  }
+
+  @Test
+  void shortCollectionsThatExceedABatchsMemoryAreAllCopied() throws IOException {
+    try (RedisServer redis = redis()) {
+      Endpoint server = redis::connect;
+      server.send(IntStream.range(0, 40).mapToObj(i -> "HSET h" + i + " f " + "x".repeat(250_000) + i)
+          .toArray(String[]::new));
+      assertThat(importFrom(redis.port()).run(0, "--until-caught-up")).contains("40 keys compared");
+      assertSame(table.snapshot(), server.snapshot());
     }
   }
 
