@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -30,11 +31,9 @@ record Preparation(DevOptions options, DevDirectory directory, PortClaim claim, 
     Path seed = options.seed();
     if (seed != null && directory.wasUsed()) {
       screen.hint(seed + " is not loaded, because " + options.dir() + " has been used before");
-    } else if (seed != null) {
+    } else if (!directory.wasUsed() && (seed != null || options.dir() != null)) {
       InetSocketAddress own = roles.clientPort().openPrivately();
-      new Seed(seed, directory.dir().root().resolve("run/seed.state"), screen)
-          .load(login(own.getAddress().getHostAddress(), own.getPort(), password));
-      foldSeed();
+      fill(login(own.getAddress().getHostAddress(), own.getPort(), password), seed);
     }
     directory.markUsed();
     roles.clientPort().open();
@@ -44,6 +43,18 @@ record Preparation(DevOptions options, DevDirectory directory, PortClaim claim, 
       client.demand("SCAN", "0", "COUNT", "1");
     }
     return new Access(options, claim.clientPort(), claim.ports(), password, token);
+  }
+
+  private void fill(RedisAddress tenant, @Nullable Path seed)
+      throws IOException, LocalTrouble, InterruptedException, InProcessApi.Refused {
+    // An earlier start may have loaded a part of its seed.
+    try (RedisConnection client = RedisConnection.open(tenant, TIMEOUT)) {
+      client.demand("FLUSHALL");
+    }
+    if (seed != null) {
+      new Seed(seed, directory.dir().root().resolve("run/seed.state"), screen).load(tenant);
+      foldSeed();
+    }
   }
 
   /** A suspend folds a table's log into its image. Otherwise every branch would index and fold up to 64 MB of that log again. */

@@ -2,7 +2,6 @@ package io.pika.cli.dev;
 
 import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.redis.RedisAddress;
-import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Screen;
 import io.pika.cli.source.FileImport;
@@ -19,7 +18,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,10 +33,6 @@ record Seed(Path file, Path state, Screen screen) {
   private static final int VERIFIED_KEYS = 100;
 
   void load(RedisAddress tenant) throws IOException, LocalTrouble {
-    // An earlier start may have been interrupted while it loaded.
-    try (RedisConnection client = RedisConnection.open(tenant, Duration.ofMinutes(1))) {
-      client.demand("FLUSHALL");
-    }
     Tally first = load(tenant, 0);
     long keys = first.keys();
     long commands = first.commands();

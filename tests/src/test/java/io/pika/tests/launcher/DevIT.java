@@ -155,6 +155,18 @@ class DevIT {
   }
 
   @Test
+  void aSeedThatLoadedInPartIsNotServedLater() throws Exception {
+    try (SeedFile seed = new SeedFile(pika.temporary().resolve("dump.rdb"))) {
+      seed.set("k", "zero").select(16).set("k", "beyond");
+    }
+    pika.assertFails("database 16", "dev", "--port", "0", "--dir", "data", "--seed", "dump.rdb");
+    try (DevServer dev = DevServer.start(pika, "--port", "0", "--dir", "data");
+        RespConnection client = dev.connect()) {
+      assertThat(client.call("GET", "k").isNull()).isTrue();
+    }
+  }
+
+  @Test
   void aSignalEndsTheCommandWhileTheServerStillAnswers() throws Exception {
     Path url = pika.temporary().resolve("url");
     Process dev = pika.builder(List.of(pika.script().toString(), "dev", "--port", "0", "--", "sh", "-c",
