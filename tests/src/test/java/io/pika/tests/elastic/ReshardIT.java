@@ -34,12 +34,16 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Changes the slot count of tables under load. {@code ./pika soak full ReshardIT} takes 1 GB, and {@code -Dpika.reshard.mb} another size. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ReshardIT {
   private static final int MEGABYTES = Integer.getInteger("pika.reshard.mb", Sizes.of(8, 1024));
   private static final Pattern DATASET_KEY = Pattern
@@ -52,7 +56,9 @@ class ReshardIT {
   private final ServerlessCluster cluster = CLUSTER.get();
   @TempDir Path directory;
 
+  /** First, because it needs all three compute nodes, and a tenant's shared node outlives its tables. */
   @Test
+  @Order(1)
   void oneSlotBecomesEightAndThenTwoUnderLoadAndCrashes() throws Exception {
     cluster.createTable("shop");
     MixedDataset dataset = new MixedDataset(MEGABYTES);
