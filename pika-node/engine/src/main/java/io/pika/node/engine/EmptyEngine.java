@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The engine of a node without a store. A task reaches it only by a stale topology, and is refused so that its sender routes it again. */
 final class EmptyEngine implements Engine {
-  private static final StoreStats NO_STATS = new StoreStats(0, 0, 0, 0, 0, 0, false, 0, 0, 0, 0,
+  private static final StoreStats NO_STATS = new StoreStats(0, 0, 0, 0, 0, 0, 0, 0,
       RowCacheStats.NONE, 0, 0, 0, new LogStats(0, 0, 0, 0, 0, 0, 0, 0, false));
 
   @Override

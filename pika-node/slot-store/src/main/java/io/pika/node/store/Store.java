@@ -532,8 +532,8 @@ public final class Store implements AutoCloseable {
   public StoreStats stats() {
     EngineMaintenance sizes = engine.maintenance();
     return new StoreStats(slots.loadedTables(), slots.loadedSlots(), flusher.room().bytes(),
-        flusher.flushes(), flusher.flushedBytes(), flusher.failedFlushes(), flusher.room().isStalled(),
-        sizes.fileBytes(), sizes.memtableBytes(), sizes.blockCacheBytes(), due().size(),
+        flusher.flushes(), flusher.failedFlushes(),
+        sizes.fileBytes(), sizes.memtableBytes(), sizes.blockCacheBytes(),
         slots.rowCache().stats(), slots.rangeCache().bytes(), slots.rangeCache().read(),
         slots.filterBytes(), log.stats());
   }

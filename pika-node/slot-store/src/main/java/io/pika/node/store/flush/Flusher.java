@@ -96,7 +96,6 @@ public final class Flusher {
 
   private volatile long flushes;
   private volatile long failedFlushes;
-  private volatile long flushedBytes;
   private @Nullable Thread thread;
   private final ExecutorService background = Executors.newSingleThreadExecutor(
       Thread.ofPlatform().name("patient-flusher").daemon().factory());
@@ -486,7 +485,6 @@ public final class Flusher {
     written = round.position();
     inRoundBytes = 0;
     flushes++;
-    flushedBytes += round.bytes();
     room.roundOver(round.bytes());
   }
 
@@ -556,10 +554,6 @@ public final class Flusher {
 
   public long failedFlushes() {
     return failedFlushes;
-  }
-
-  public long flushedBytes() {
-    return flushedBytes;
   }
 
   /** Why the last flush failed; null: it did not. */

@@ -170,6 +170,4 @@ public final class WriteStallController {
     stalled = inVain && isOut();
     return !stalled;
   }
-
-  public boolean isStalled() { return stalled; }
 }
