@@ -1,5 +1,6 @@
 package io.pika.node;
 
+import io.pika.core.net.AllowedHosts;
 import io.pika.node.server.sentinel.SentinelServer;
 import io.pika.core.settings.Setting;
 import io.netty.handler.ssl.SslContext;
@@ -179,7 +180,7 @@ public final class NodeMain implements AutoCloseable {
       control.reporting(heartbeat -> heartbeat.setEndpoint(endpoint));
     }
     control.ending(how -> endByOrder(how, roles, end));
-    NodeAdmin admin = closing(listenForAdmin(listeners, secrets));
+    NodeAdmin admin = closing(listenForAdmin(settings, listeners, secrets));
     if (switches.contains(DISCARD_REPLICATED)) {
       control.discardReplicatedTables();
     }
@@ -509,9 +510,9 @@ public final class NodeMain implements AutoCloseable {
     }
   }
 
-  private static NodeAdmin listenForAdmin(Listeners listeners, Secrets secrets) throws StartException {
+  private static NodeAdmin listenForAdmin(Settings settings, Listeners listeners, Secrets secrets) throws StartException {
     try {
-      return new NodeAdmin(listeners.admin(), secrets.admin());
+      return new NodeAdmin(listeners.admin(), secrets.admin(), AllowedHosts.parse(settings.get(NodeSettings.ALLOWED_HOSTS)));
     } catch (IOException taken) {
       throw cannotListen(NodeSettings.ADMIN_PORT.name(), listeners.admin(), taken);
     }

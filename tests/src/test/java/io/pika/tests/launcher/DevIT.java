@@ -3,6 +3,7 @@ package io.pika.tests.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pika.cli.local.Ports;
 import io.pika.testkit.process.AdminApi;
 import io.pika.testkit.wire.HttpSocket;
 import io.pika.testkit.wire.RespConnection;
@@ -73,11 +74,17 @@ class DevIT {
     String console = dev.variable("PIKA_MANAGER");
     String token = "Authorization: Bearer " + dev.variable("PIKA_TOKEN");
     assertThat(request(console, "GET /api/v1/tables", "Host: localhost", token)).contains("200", "dev/db0");
+    Ports ports = new Ports(dev.port());
+    List<String> admins = List.of("http://127.0.0.1:" + ports.admin(0), "http://127.0.0.1:" + ports.admin(1));
+    assertThat(request(admins.getFirst(), "GET /metrics", "Host: localhost")).startsWith("200");
     for (String page : List.of("Host: rebound.example", "Host: 127.0.0.1\r\nOrigin: https://other.example")) {
       assertThat(request(http, read, page)).startsWith("403").contains("allowed-hosts");
       assertThat(request(console, "GET /api/v1/tables", page, token)).startsWith("403")
           .contains("allowed-hosts");
       assertThat(request(console, "GET /", page)).startsWith("403");
+      for (String admin : admins) {
+        assertThat(request(admin, "GET /metrics", page)).startsWith("403").contains("allowed-hosts");
+      }
     }
     assertThat(request(http, read, "Host: 127.0.0.1", "Sec-Fetch-Site: cross-site")).startsWith("403");
     for (String method : List.of("POST", "GET", "SET")) {

@@ -1,7 +1,9 @@
 package io.pika.node.server.admin;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.pika.core.net.AllowedHosts;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
@@ -36,16 +38,18 @@ final class AdminHttp implements AutoCloseable {
   private final HttpServer http;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final @Nullable String token;
+  private final AllowedHosts hosts;
 
   /**
    * Binds, and answers from {@link #start} on.
    *
    * @param token asked for as {@code Authorization: Bearer}; null: none
    */
-  AdminHttp(InetSocketAddress address, @Nullable String token) throws IOException {
+  AdminHttp(InetSocketAddress address, @Nullable String token, AllowedHosts hosts) throws IOException {
     this.http = HttpServer.create(address, BACKLOG);
     this.http.setExecutor(threads);
     this.token = token;
+    this.hosts = hosts;
   }
 
   AdminHttp text(String path, Supplier<String> content) {
@@ -67,7 +71,11 @@ final class AdminHttp implements AutoCloseable {
   private void answer(HttpExchange exchange, String path, Supplier<Page> content, String type)
       throws IOException {
     try (exchange) {
-      if (!exchange.getRequestURI().getPath().equals(path)) {
+      Headers headers = exchange.getRequestHeaders();
+      String refusal = hosts.refusal(headers.getFirst("Host"), headers.getFirst("Origin"));
+      if (refusal != null) {
+        send(exchange, 403, "text/plain", refusal + "\n");
+      } else if (!exchange.getRequestURI().getPath().equals(path)) {
         send(exchange, 404, "text/plain", "not found; see /metrics, /health and /ready\n");
       } else if (!exchange.getRequestMethod().equals("GET")) {
         send(exchange, 405, "text/plain", "GET only\n");

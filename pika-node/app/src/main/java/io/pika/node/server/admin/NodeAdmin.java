@@ -1,6 +1,7 @@
 package io.pika.node.server.admin;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.pika.core.net.AllowedHosts;
 import io.pika.core.settings.NodeMemory;
 import io.pika.core.topology.Topology;
 import io.pika.node.control.ControlPlane;
@@ -46,8 +47,8 @@ public final class NodeAdmin implements AutoCloseable {
   private volatile @Nullable NodeMetrics metrics;
 
   /** Listens at once: until {@link #serve} the node is not ready and says so. */
-  public NodeAdmin(InetSocketAddress address, @Nullable String token) throws IOException {
-    http = new AdminHttp(address, token).text("/metrics", this::scrape).json("/health", this::health)
+  public NodeAdmin(InetSocketAddress address, @Nullable String token, AllowedHosts hosts) throws IOException {
+    http = new AdminHttp(address, token, hosts).text("/metrics", this::scrape).json("/health", this::health)
         .json("/ready", this::ready);
     http.start();
   }
