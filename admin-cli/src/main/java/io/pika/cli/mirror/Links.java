@@ -32,7 +32,6 @@ final class Links implements AutoCloseable {
     if (connection == null) {
       connection = server.connector().open();
       connections.put(server, connection);
-      connection.timeOutWrites();
       if (server.hasRestarted(connection)) {
         backlog.gap(server + " has restarted");
       }

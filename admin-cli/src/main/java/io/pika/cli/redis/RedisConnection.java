@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to a server: commands go into a buffer, {@link #flush} sends them, replies are read in their order. For
- * one thread, but one may send while another reads. Every read has a time limit.
+ * one thread, but one may send while another reads. The reply timeout ends a read, and a write that makes no progress.
  */
 public final class RedisConnection implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 << 10;
@@ -38,12 +38,14 @@ public final class RedisConnection implements AutoCloseable {
 
   private final Socket socket;
   private final InputStream in;
-  private OutputStream out;
+  private final TimedOutput timed;
+  private final OutputStream out;
 
   private RedisConnection(Socket socket) throws IOException {
     this.socket = socket;
+    this.timed = new TimedOutput(socket);
     this.in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
-    this.out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
+    this.out = new BufferedOutputStream(timed, BUFFER_BYTES);
   }
 
   /** Connects, logs in and selects. Throws {@link RedisTrouble} where that is refused. */
@@ -86,8 +88,9 @@ public final class RedisConnection implements AutoCloseable {
         socket.setSoTimeout(HANDSHAKE_MS);
         socket = encrypted(socket, address, trust);
       }
-      socket.setSoTimeout(Math.toIntExact(replyTimeout.toMillis()));
-      return new RedisConnection(socket);
+      RedisConnection connection = new RedisConnection(socket);
+      connection.replyTimeout(replyTimeout);
+      return connection;
     } catch (IOException trouble) {
       socket.close();
       String hint = trouble.getCause() instanceof CertificateException
@@ -237,12 +240,7 @@ public final class RedisConnection implements AutoCloseable {
 
   public void replyTimeout(Duration timeout) throws IOException {
     socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
-  }
-
-  /** From now on, the reply timeout also ends a write that makes no progress. */
-  public void timeOutWrites() throws IOException {
-    out.flush();
-    out = new BufferedOutputStream(new TimedOutput(socket), BUFFER_BYTES);
+    timed.timeout(timeout);
   }
 
   /** What comes is read by somebody else from now on. */

@@ -4,20 +4,27 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Applies a socket's read timeout to its writes, which would otherwise block for as long as the server does not read. */
+/** Applies a timeout to a socket's writes, which would otherwise block for as long as the server does not read. */
 final class TimedOutput extends OutputStream {
   /** The timeout is for each piece, so that a large value may take longer on a slow link. */
   private static final int PIECE_BYTES = 64 << 10;
 
   private final Socket socket;
   private final OutputStream out;
+  private volatile Duration timeout = Duration.ZERO;
 
   TimedOutput(Socket socket) throws IOException {
     this.socket = socket;
     this.out = socket.getOutputStream();
+  }
+
+  /** Zero means none. */
+  void timeout(Duration limit) {
+    timeout = limit;
   }
 
   @Override
@@ -33,7 +40,7 @@ final class TimedOutput extends OutputStream {
   }
 
   private void writePiece(byte[] bytes, int from, int length) throws IOException {
-    int timeoutMs = socket.getSoTimeout();
+    long timeoutMs = timeout.toMillis();
     CompletableFuture<Boolean> written = new CompletableFuture<>();
     if (timeoutMs > 0) {
       var _ = written.orTimeout(timeoutMs, TimeUnit.MILLISECONDS).exceptionally(_ -> abort());

@@ -66,14 +66,15 @@ class TransferLimitsTest {
 
   @Test
   void aWriteToAServerThatHasStoppedReadingTimesOut() throws IOException {
-    RedisConnection connection = links.to(server);
-    connection.demand("HANG");
-    connection.replyTimeout(Duration.ofMillis(100));
-    byte[][] push = {"RPUSH".getBytes(US_ASCII), {'k'}, ELEMENT.getBytes(US_ASCII)};
+    try (RedisConnection connection = server.connector().open()) {
+      connection.demand("HANG");
+      connection.replyTimeout(Duration.ofMillis(100));
+      byte[][] push = {"RPUSH".getBytes(US_ASCII), {'k'}, ELEMENT.getBytes(US_ASCII)};
 
-    assertThatThrownBy(
-        () -> new KeyWriter(server, connection).write(List.of(Collections.nCopies(1000, push))))
-        .isInstanceOf(SocketTimeoutException.class).hasMessageContaining("has read nothing");
+      assertThatThrownBy(
+          () -> new KeyWriter(server, connection).write(List.of(Collections.nCopies(1000, push))))
+          .isInstanceOf(SocketTimeoutException.class).hasMessageContaining("has read nothing");
+    }
   }
 
   @Test
