@@ -102,7 +102,7 @@ final class ImportRun implements AutoCloseable {
       }
     }
     State state = begun.orElseGet(
-        () -> new State(identity == null ? "" : identity, options.table().identity(), newRun(), null,
+        () -> new State(identity == null ? "" : withChoice(identity), options.table().identity(), newRun(), null,
             List.of(), false));
     start = state.place();
     tally.resume(state.losses());
@@ -397,8 +397,8 @@ final class ImportRun implements AutoCloseable {
       return found;
     }
     State state = found.get();
-    // State files from before tenants do not name the user.
-    if (state.source().equals(identity)
+    // State files from before tenants do not name the user, and those from before 0.4.0 do not name the keys.
+    if (List.of(withChoice(identity), identity).contains(state.source())
         && List.of(options.table().identity(), options.table().toString()).contains(state.table())) {
       return found;
     }
@@ -407,6 +407,10 @@ final class ImportRun implements AutoCloseable {
     }
     throw new ImportTrouble(file.path() + " is the state of an import of " + state.source() + " into "
         + state.table() + "; delete it, or name another file with --state");
+  }
+
+  private String withChoice(String identity) {
+    return identity + ", " + options.choice().describe();
   }
 
   private boolean isTableEmpty() throws IOException {

@@ -21,6 +21,12 @@ public record Choice(OptionalLong database, @Nullable Glob match) {
     return match == null || match.matches(key);
   }
 
+  /** Part of a state file's source, because an import that resumed with other keys would lack those before its position. */
+  public String describe() {
+    return (database.isEmpty() ? "all databases" : "database " + database.getAsLong())
+        + (match == null ? "" : ", keys " + match);
+  }
+
   /** @param keys positions in the request */
   boolean takesAnyKey(Request request, int[] keys) {
     return match == null || Arrays.stream(keys).anyMatch(key -> takesKey(request.arg(key)));

@@ -360,6 +360,11 @@ class ImportIT {
         // It had just become complete, and would rightly not begin again.
         return;
       }
+      if (before <= 0 && reached > 0) {
+        JavaProcess narrower = start(cluster, table, source, "--state", state.toString(), "--match", "a*");
+        assertThat(narrower.awaitExit(PATIENCE)).as(narrower.log()).isNotZero();
+        assertThat(narrower.log()).contains("is the state of an import of");
+      }
     }
   }
 
