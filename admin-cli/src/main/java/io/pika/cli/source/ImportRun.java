@@ -102,7 +102,8 @@ final class ImportRun implements AutoCloseable {
       }
     }
     State state = begun.orElseGet(
-        () -> new State(identity == null ? "" : withChoice(identity), options.table().identity(), newRun(), null,
+        () -> new State(identity == null ? "" : withChoice(identity), options.table().identity(), newRun(),
+            null,
             List.of(), false));
     start = state.place();
     tally.resume(state.losses());

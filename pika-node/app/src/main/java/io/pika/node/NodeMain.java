@@ -510,9 +510,11 @@ public final class NodeMain implements AutoCloseable {
     }
   }
 
-  private static NodeAdmin listenForAdmin(Settings settings, Listeners listeners, Secrets secrets) throws StartException {
+  private static NodeAdmin listenForAdmin(Settings settings, Listeners listeners, Secrets secrets)
+      throws StartException {
     try {
-      return new NodeAdmin(listeners.admin(), secrets.admin(), AllowedHosts.parse(settings.get(NodeSettings.ALLOWED_HOSTS)));
+      return new NodeAdmin(listeners.admin(), secrets.admin(),
+          AllowedHosts.parse(settings.get(NodeSettings.ALLOWED_HOSTS)));
     } catch (IOException taken) {
       throw cannotListen(NodeSettings.ADMIN_PORT.name(), listeners.admin(), taken);
     }
