@@ -14,6 +14,7 @@ import io.pika.node.store.Store;
 import io.pika.node.store.api.StoreOptions;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.testkit.differential.Call;
@@ -122,8 +123,12 @@ final class StoreTarget implements Target {
     }
     if (request.command() == Command.KEYS) {
       runAll(batch);
-      ranges.keys(new RangeTask(table, SLOT, SLOT, EPOCH, new FutureReply(reply)),
-          ScanOptions.ofKeys(new Args(request, 1)), Runnable::run);
+      try {
+        ranges.keys(new RangeTask(table, SLOT, SLOT, EPOCH, new FutureReply(reply)),
+            ScanOptions.ofKeys(new Args(request, 1)), Runnable::run);
+      } catch (RefusalException unknownType) {
+        reply.complete(unknownType.reply());
+      }
       return;
     }
     KeyHandler handler = Objects.requireNonNull(handlers.findAlone(request), request::toString);
