@@ -35,7 +35,8 @@ class ShellIT {
             new Run(1, "0\nWRONGTYPE Operation against a key holding the wrong kind of value\n0\n", ""));
     assertThat(run(cluster, Map.of("PIKA_TABLE_PASSWORD", "wrong"), "", "shell", "PING").err())
         .contains("WRONGPASS");
-    assertThat(run(cluster, Map.of(), "", "shell", "PING").err()).contains("table shell has a password");
+    assertThat(run(cluster, Map.of(), "", "shell", "PING").err())
+        .contains("needs the password of table shell", "--password-file");
     assertThat(run(cluster, Map.of(), "", "nowhere", "PING").err()).contains("nowhere");
     assertThat(run(cluster, Map.of(), "", "default", "PING")).isEqualTo(new Run(0, "PONG\n", ""));
   }
