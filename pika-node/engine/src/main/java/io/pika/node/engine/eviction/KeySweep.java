@@ -21,6 +21,7 @@ import java.util.SequencedMap;
 final class KeySweep {
   private static final int PAGE_KEYS = 256;
   private static final double SETTLED_CHANGE = 0.05;
+  private static final double MAX_GROWTH = 1.5;
   private static final double MIN_SHARE_OF_ASSUMED = 0.9;
 
   private final SlotExecutor executor;
@@ -33,6 +34,10 @@ final class KeySweep {
   private double meanBytes;
   private boolean isAssumed;
   private boolean unsettled;
+  private boolean inCircle;
+  /** The table's key count when the current circle began, and when the last complete one did. */
+  private long keysAtStart;
+  private long keysAtLastStart;
 
   /** A live key, without its value. */
   record Seen(int slot, Bytes key, long expireAtMs) {}
@@ -45,7 +50,11 @@ final class KeySweep {
   }
 
   /** Throws as {@code SingleSlotRunner} does. */
-  List<Seen> next(List<Integer> slots) {
+  List<Seen> next(List<Integer> slots, long tableKeys) {
+    if (!inCircle) {
+      inCircle = true;
+      keysAtStart = tableKeys;
+    }
     slotIndex %= slots.size();
     int slot = slots.get(slotIndex);
     Page page = executor.oneSlot().runIgnoringLock(table, slot, executor.leadership().epoch(table, slot),
@@ -58,6 +67,8 @@ final class KeySweep {
       unsettled = knowsMean() && !isAssumed && Math.abs(measured - meanBytes) > SETTLED_CHANGE * meanBytes;
       meanBytes = measured;
       isAssumed = false;
+      inCircle = false;
+      keysAtLastStart = keysAtStart;
       keys = 0;
       bytes = 0;
     }
@@ -105,6 +116,11 @@ final class KeySweep {
   /** Whether the last two circles disagree. The keys may have changed during the last, so it takes another to know their size. */
   boolean isUnsettled() {
     return unsettled;
+  }
+
+  /** Whether the last complete circle can have missed many of the table's keys, which may be smaller or better to evict. */
+  boolean isOutgrown(long tableKeys) {
+    return knowsMean() && !isAssumed && (double) tableKeys > MAX_GROWTH * (double) keysAtLastStart;
   }
 
   double meanBytes() {

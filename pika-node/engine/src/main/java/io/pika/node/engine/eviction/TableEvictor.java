@@ -34,7 +34,7 @@ final class TableEvictor implements KeyAccesses {
   private static final int MAX_EVICTIONS_PER_STEP = 256;
   /** So many keys are swept to see whether a table can be near its budget. */
   private static final int FIRST_LOOK_KEYS = 2048;
-  /** A serverless table with more keys is not swept as a whole after a wake. */
+  /** A table with more keys is not swept as a whole after a burst of writes, nor a serverless one after a wake. */
   static final int MAX_KEYS_TO_SWEEP = 50_000;
   private static final Duration NEAR_PAUSE = Duration.ofMillis(2);
   private static final Duration FAR_PAUSE = Duration.ofMillis(20);
@@ -176,6 +176,10 @@ final class TableEvictor implements KeyAccesses {
       }
       sweep.checkAssumption();
     }
+    if (estimatedBytes > target && keys <= MAX_KEYS_TO_SWEEP && sweep.isOutgrown(keys)) {
+      sweepPage(now);
+      return true;
+    }
     if (sweep.knowsMean() && estimatedBytes > target && fruitlessKeys <= keys + now.slots().size()) {
       evictSome(now, (long) Math.ceil((estimatedBytes - target) / sweep.meanBytes()),
           (double) estimatedBytes / target);
@@ -219,7 +223,7 @@ final class TableEvictor implements KeyAccesses {
   private void sweepPage(EvictionRule now) {
     long nowMs = node.nowMs();
     long sampledBefore = sampledKeys;
-    List<KeySweep.Seen> page = sweep.next(now.slots());
+    List<KeySweep.Seen> page = sweep.next(now.slots(), keys(now));
     // By the mean, so that keys which have grown do not use up the credit before their circle ends.
     sweepCreditBytes = Math.max(0, sweepCreditBytes - (long) (page.size() * sweep.meanBytes()));
     for (KeySweep.Seen seen : page) {
