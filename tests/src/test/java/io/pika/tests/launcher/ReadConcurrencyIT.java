@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -121,21 +122,25 @@ class ReadConcurrencyIT {
       (isBusy ? inFlight : ofQuiet).add(read.group(1) + read.group(2));
       return !isBusy || released.join();
     });
+    // The S3 client gives up a held request after 10 s, so a failure says which step took that long.
+    List<String> steps = new ArrayList<>(List.of("sent at " + Instant.now()));
     try {
       for (int key = 0; key < CLIENTS; key++) {
         busy.get(key).send("GET", "key" + key);
         busy.get(key).flush();
       }
       await("128 reads are in flight", () -> inFlight.size() >= 128);
+      steps.add("128 in flight at " + Instant.now());
       for (int key = 1; key < QUIET_KEYS; key += 4) {
         assertThat(quiet.call("GET", "key" + key)).isEqualTo(RespValue.bulk(value(key)));
       }
+      steps.add("the quiet tenant served at " + Instant.now() + ", with " + inFlight.size() + " in flight");
       assertThat(ofQuiet).anyMatch(read -> read.contains(quietPrefix));
     } finally {
       released.complete(true);
     }
     for (int key = 0; key < CLIENTS; key++) {
-      assertThat(busy.get(key).read()).isEqualTo(RespValue.bulk(value(key)));
+      assertThat(busy.get(key).read()).as("key%d; %s", key, steps).isEqualTo(RespValue.bulk(value(key)));
     }
   }
 
