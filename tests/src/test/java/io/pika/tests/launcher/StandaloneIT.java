@@ -90,6 +90,23 @@ class StandaloneIT {
   }
 
   @Test
+  void writesBehindOneThatExceedsTheUncommittedLimitWaitForIt() throws IOException {
+    server.createTenant("bitmaps");
+    try (RespConnection client = server.connect("bitmaps")) {
+      client.send("SETBIT", "b", String.valueOf(46L << 23), "1");
+      client.send("BITOP", "NOT", "b", "b");
+      client.send("PFADD", "visitors", "a");
+      client.send("SET", "k", "v");
+      client.flush();
+      assertThat(client.read().number()).isZero();
+      assertThat(client.read().number()).isEqualTo((46 << 20) + 1);
+      assertThat(client.read().number()).isOne();
+      assertThat(client.read()).isEqualTo(RespValue.OK);
+      assertThat(client.call("FLUSHDB")).isEqualTo(RespValue.OK);
+    }
+  }
+
+  @Test
   void aPipelineOfLargeRepliesKeepsItsOrderBesideClientsThatReadNothing() throws IOException {
     server.createTenant("reader");
     server.createTenant("hoarder");

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -62,7 +63,7 @@ final class CommitQueue {
   private volatile boolean renewalWanted;
   private volatile boolean sealed;
   private volatile long maxUncommittedBytes = MAX_UNCOMMITTED_BYTES;
-  private boolean aborted;
+  private volatile boolean aborted;
   /** Why the last append failed; null if it succeeded. */
   private volatile @Nullable String outage;
   private volatile UnaryOperator<String> wording = UnaryOperator.identity();
@@ -120,6 +121,19 @@ final class CommitQueue {
   boolean mustWait(long position) {
     long leaseLeft = renewLease();
     return own(position) > committed || (leaseLeft <= 0 && !sealed);
+  }
+
+  /** The other half of the limit is for writes that were admitted at the same time. Without a working WAL, they are refused instead. */
+  boolean isBacklogged() {
+    return uncommittedBytes.getAsLong() > maxUncommittedBytes / 2 && outage == null && full == null
+        && !aborted;
+  }
+
+  /** Ends like the wait of a reply, so by the timeout at the latest. */
+  void awaitCommit() {
+    Semaphore settled = new Semaphore(0);
+    whenCommitted(logEnd.getAsLong(), _ -> settled.release());
+    settled.acquireUninterruptibly();
   }
 
   /** Null if a write may begin. */

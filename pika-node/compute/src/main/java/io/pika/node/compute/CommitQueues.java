@@ -121,6 +121,25 @@ public final class CommitQueues implements Followers {
     return refusal != null || latest == null ? refusal : latest.queue.deleteRefusal();
   }
 
+  @Override
+  public boolean isWritable(int table, int slot) {
+    return tooFew(table, slot) == null && !isBacklogged(table);
+  }
+
+  @Override
+  public boolean isBacklogged(int table) {
+    Latest latest = tables.get(table);
+    return latest != null && latest.queue.isBacklogged();
+  }
+
+  @Override
+  public void awaitCommit(int table) {
+    Latest latest = tables.get(table);
+    if (latest != null) {
+      latest.queue.awaitCommit();
+    }
+  }
+
   private Reply.@Nullable Err refusalOfAllTables() {
     if (readOnly.getAsBoolean()) {
       return READ_ONLY;

@@ -9,7 +9,7 @@ public record SharedLimits(long heapBytes) {
     return heapBytes / 32;
   }
 
-  /** A table's part of the write buffer that cannot be flushed yet. Above it, the table's writes are refused. */
+  /** A table's part of the write buffer that cannot be flushed yet. From half of it, the table's writes wait. */
   long uncommittedBytes() {
     return Math.min(heapBytes / 16, CommitQueue.MAX_UNCOMMITTED_BYTES);
   }

@@ -158,6 +158,23 @@ class CommitQueueTest {
   }
 
   @Test
+  void writesWaitBeforeTheyAreRefusedButNotForAWalThatIsGone() {
+    logEnd = CommitQueue.MAX_UNCOMMITTED_BYTES / 2;
+    assertThat(queue.isBacklogged()).isFalse();
+    logEnd++;
+    assertThat(queue.isBacklogged()).isTrue();
+    assertThat(queue.writeRefusal()).isNull();
+
+    queue.unavailable("no quorum");
+    assertThat(queue.isBacklogged()).isFalse();
+    queue.commit(0, now, ROOM);
+    assertThat(queue.isBacklogged()).isTrue();
+    queue.abort();
+    queue.awaitCommit();
+    assertThat(queue.isBacklogged()).isFalse();
+  }
+
+  @Test
   void aLateReplyOfADrainedTableNeedsNoLease() {
     queue.commit(10, now, ROOM);
     queue.seal();

@@ -123,7 +123,7 @@ final class LongCommands {
     // The commands before it may have filled the buffer, and the flusher needs this slot's lock to empty it.
     if (!isStep && room.mustBeAwaited(one)) {
       piece.memory().release();
-      return () -> room.whenThere(() -> resume(piece));
+      return () -> room.whenThere(piece.table(), () -> resume(piece));
     }
     Map<Slot, Verdict> refused = new HashMap<>();
     Execution.Executed executed = execution.execute(one, refused, room.refusal(one),
@@ -179,6 +179,11 @@ final class LongCommands {
 
   /** Only short work can hold the lock now, see {@link StripeGates}. */
   private void runWaiting(OffloadedTasks piece) {
+    if (room.isBacklogged(piece.tasks())) {
+      // Their owner brings them again, and they wait there.
+      piece.home().execute(() -> piece.home().back(piece.tasks()));
+      return;
+    }
     Reply.Err noWrites = room.refusal(piece.tasks());
     Map<Slot, Verdict> refused = new HashMap<>();
     Execution.Executed executed = null;

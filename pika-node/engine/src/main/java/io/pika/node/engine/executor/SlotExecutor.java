@@ -104,7 +104,7 @@ public final class SlotExecutor {
     this.leadership = leadership;
     this.workers = workers;
     this.gates = new StripeGates(store.locks(), this::isShared);
-    this.room = new WriteAdmission(store, workers::shareOf, this::isShared);
+    this.room = new WriteAdmission(store, followers, workers::shareOf, this::isShared);
     this.followers = followers;
     this.answers = new DelayedReplies(store, leadership, followers);
     this.locks = new SlotLocks(store, leadership);

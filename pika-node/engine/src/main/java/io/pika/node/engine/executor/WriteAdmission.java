@@ -1,5 +1,6 @@
 package io.pika.node.engine.executor;
 
+import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.task.RunResult;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.TaskOwner;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One command can fill the write buffer, which then stays full until the WAL has committed it and its slot is flushed. On a shared node,
  * every tenant may therefore write a little more during each flush round, so that only those who write much have to wait.
+ * A table that writes faster than its WAL commits waits for that as well, and has no reserve.
  */
 public final class WriteAdmission {
   private static final Reply.Err BEHIND = Reply.error(
@@ -29,6 +31,7 @@ public final class WriteAdmission {
   private static final int RESERVES = 16;
 
   private final Store store;
+  private final Followers followers;
   private final IntUnaryOperator shareOf;
   private final BooleanSupplier isShared;
   /** Bytes of its reserve that each share has used in {@link #round}. Guarded by this object, like the next two fields. */
@@ -36,8 +39,9 @@ public final class WriteAdmission {
   private long usedByAll;
   private long round;
 
-  WriteAdmission(Store store, IntUnaryOperator shareOf, BooleanSupplier isShared) {
+  WriteAdmission(Store store, Followers followers, IntUnaryOperator shareOf, BooleanSupplier isShared) {
     this.store = store;
+    this.followers = followers;
     this.shareOf = shareOf;
     this.isShared = isShared;
   }
@@ -48,27 +52,48 @@ public final class WriteAdmission {
   }
 
   boolean mustBeAwaited(List<SlotTask> tasks) {
-    return store.room().isWorthWaiting() && mayWrite(tasks);
+    return (store.room().isWorthWaiting() && mayWrite(tasks)) || isBacklogged(tasks);
+  }
+
+  /** Whether one of the tasks may write to a table that must wait for its commits. A hot path. */
+  boolean isBacklogged(List<SlotTask> tasks) {
+    if (!followers.areAsked()) {
+      return false;
+    }
+    SlotTask admitted = null;
+    for (SlotTask task : tasks) {
+      if ((admitted == null || task.table() != admitted.table()) && SlotExecutor.mayWrite(task)) {
+        if (followers.isBacklogged(task.table())) {
+          return true;
+        }
+        admitted = task;
+      }
+    }
+    return false;
   }
 
   /** The piece comes back when there is room, or when it is certain that there is none. */
   RunResult await(List<SlotTask> tasks, TaskOwner home) {
     List<SlotTask> piece = List.copyOf(tasks);
-    whenThere(() -> home.execute(() -> home.back(piece)));
+    whenThere(piece.getFirst().table(), () -> home.execute(() -> home.back(piece)));
     return RunResult.away(piece);
   }
 
   /** Calls back on another thread when there is room, or when it is certain that there is none. */
-  void whenThere(Runnable then) {
+  void whenThere(int table, Runnable then) {
     Thread.ofVirtual().name("await-room").start(() -> {
-      store.room().await();
+      if (followers.isBacklogged(table)) {
+        followers.awaitCommit(table);
+      } else {
+        store.room().await();
+      }
       then.run();
     });
   }
 
   /** Whether these tasks of one table may write although the buffer is full. */
   boolean mayUseReserve(List<SlotTask> tasks) {
-    if (!isShared.getAsBoolean()) {
+    if (!isShared.getAsBoolean() || isBacklogged(tasks)) {
       return false;
     }
     int share = shareOf.applyAsInt(tasks.getFirst().table());

@@ -219,7 +219,7 @@ public final class RangeExecutor {
     change(task, Reply::of, (slot, deleted) -> {
       byte[] after = null;
       for (boolean more = left[0] > 0; more; more = left[0] > 0 && after != null) {
-        requireWrites();
+        awaitWrites(task);
         ScanPage page = deletePage(task, slot, after, filter, left[0]);
         deleted.accept(page.keys().size());
         left[0] -= page.keys().size();
@@ -246,7 +246,7 @@ public final class RangeExecutor {
   public void flush(RangeTask task) {
     executor.replies().fence(task, executor.store().batch().nowMs());
     change(task, slots -> Reply.OK, (slot, cleared) -> {
-      requireWrites();
+      awaitWrites(task);
       executor.oneSlot().run(task.table(), slot, task.epoch(), Deletes.of((batch, keys) -> {
         clearOnce(task, batch, keys);
         return true;
@@ -337,6 +337,14 @@ public final class RangeExecutor {
   /** Runs work under the lock of one of the task's slots, as {@link SingleSlotRunner#run} does. */
   public <T> T inSlot(RangeTask task, int slot, BiFunction<Batch, KeySpace, T> work) {
     return executor.oneSlot().run(task.table(), slot, task.epoch(), work::apply);
+  }
+
+  /** Not under a slot's lock. */
+  private void awaitWrites(RangeTask task) {
+    if (executor.followers().isBacklogged(task.table())) {
+      executor.followers().awaitCommit(task.table());
+    }
+    requireWrites();
   }
 
   public void requireWrites() {

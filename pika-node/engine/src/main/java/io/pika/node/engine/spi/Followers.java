@@ -79,6 +79,14 @@ public interface Followers {
     return tooFew(table, slot) == null;
   }
 
+  /** Whether so much of the table waits for its commit that further writes should wait, before {@link #tooFew} has to refuse them. */
+  default boolean isBacklogged(int table) {
+    return false;
+  }
+
+  /** Blocks until the table's records so far are committed, or have failed or timed out. Not under slots' locks. */
+  default void awaitCommit(int table) {}
+
   /** Slots of a table with the same group and epoch commit together, so a wait for one of them covers the others. */
   default int commitGroup(int table, int slot) {
     return slot;

@@ -152,6 +152,52 @@ class LongCommandsTest {
     assertThat(executor.standing()).isZero();
   }
 
+  /** Table 1 is over its limit of uncommitted writes while the latch is closed. */
+  private static final class Backlog extends SlotExecutorTest.AlwaysKept {
+    volatile CountDownLatch committed = new CountDownLatch(0);
+
+    @Override
+    public boolean isBacklogged(int table) {
+      return table == 1 && committed.getCount() > 0;
+    }
+
+    @Override
+    public void awaitCommit(int table) {
+      awaitUninterrupted(committed);
+    }
+
+    @Override
+    public Reply.Err tooFew(int table, int slot) {
+      return isBacklogged(table) ? Reply.error("TRYAGAIN") : null;
+    }
+  }
+
+  @Test
+  void writesWaitForTheCommitOfALargeOneAndReadsDoNot() {
+    Backlog backlog = new Backlog();
+    executor = new SlotExecutor(engine.bench.store(), engine, backlog, workers, null);
+    executor.isolateWhile(() -> true);
+    CountDownLatch end = hold(new Client());
+    Client inLine = new Client();
+    inLine.run(set(HELD, "behind"));
+    backlog.committed = new CountDownLatch(1);
+    end.countDown();
+    inLine.awaitBack();
+    assertThat(inLine.back.getFirst()).hasSize(1);
+
+    Client writer = new Client();
+    assertThat(executor.runTogether(List.of(set(FREE, "early")))).isZero();
+    assertThat(writer.run(set(FREE, "write")).stopped()).isEqualTo(Stop.AWAY);
+    new Client().run(get(FREE, "read"));
+    assertThat(told).containsExactly("long +OK", "read " + Reply.NIL);
+
+    backlog.committed.countDown();
+    writer.awaitBack();
+    executor.run(inLine.back.getFirst(), inLine);
+    executor.run(writer.back.getFirst(), writer);
+    assertThat(told).endsWith("behind +OK", "write +OK");
+  }
+
   @Test
   void whatFollowsARefusedCommandDoesNotStandInLine() {
     List<SlotTask> tasks = new ArrayList<>();

@@ -390,7 +390,7 @@ class SlotExecutorTest {
   }
 
   /** Replies wait for followers, who have all at once. */
-  static final class AlwaysKept implements Followers {
+  static class AlwaysKept implements Followers {
     @Override
     public boolean areAsked() {
       return true;
