@@ -67,7 +67,7 @@ final class TenantsCommand extends MeasuringCommand {
 
   @Option(names = "--tables", paramLabel = "N", defaultValue = "1000", description = "How many of them get a suspended table. Default: ${DEFAULT-VALUE}.") private int tableCount;
 
-  @Option(names = "--connections", paramLabel = "N", defaultValue = "10000", description = "Idle connections. Default: ${DEFAULT-VALUE}.") private int connections;
+  @Option(names = "--connections", paramLabel = "N", defaultValue = "8000", description = "Idle connections of one tenant, which may have 90 %% of maxclients. Default: ${DEFAULT-VALUE}.") private int connections;
 
   @Option(names = "--rounds", paramLabel = "N", defaultValue = "9", description = "Turns of each side, and wakes. Default: ${DEFAULT-VALUE}.") private int rounds;
 

@@ -128,7 +128,7 @@ public final class Tenants {
         .write(("AUTH " + tenant + " " + PASSWORD + "\r\n").getBytes(StandardCharsets.UTF_8));
     if (!new String(socket.getInputStream().readNBytes(5), StandardCharsets.UTF_8).equals("+OK\r\n")) {
       socket.close();
-      throw new IOException("the gateway refused a login");
+      throw new IOException("the gateway refused a login; try fewer --connections");
     }
     return socket;
   }
