@@ -109,7 +109,7 @@ class ReadConcurrencyIT {
     assertThat(quiet.call("GET", "key0")).isEqualTo(RespValue.bulk(value(0)));
     assertThat(busy.getFirst().call("GET", "key0")).isEqualTo(RespValue.bulk(value(0)));
 
-    Set<String> inFlight = ConcurrentHashMap.newKeySet();
+    Map<String, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
     Set<String> ofQuiet = ConcurrentHashMap.newKeySet();
     CompletableFuture<Boolean> released = new CompletableFuture<>();
     proxy.delay(Duration.ofMillis(50));
@@ -118,9 +118,18 @@ class ReadConcurrencyIT {
       if (!read.lookingAt()) {
         return true;
       }
-      boolean isBusy = read.group(1).contains(busyPrefix);
-      (isBusy ? inFlight : ofQuiet).add(read.group(1) + read.group(2));
-      return !isBusy || released.join();
+      String request = read.group(1) + read.group(2);
+      if (!request.contains(busyPrefix)) {
+        ofQuiet.add(request);
+        return true;
+      }
+      // After a pause, the compute node repeats its reads. The abandoned ones must end, or they would use up the tenant's share.
+      CompletableFuture<Boolean> held = released.copy();
+      CompletableFuture<Boolean> abandoned = inFlight.put(request, held);
+      if (abandoned != null) {
+        abandoned.complete(true);
+      }
+      return held.join();
     });
     // The S3 client gives up a held request after 10 s, so a failure says which step took that long.
     List<String> steps = new ArrayList<>(List.of("sent at " + Instant.now()));
