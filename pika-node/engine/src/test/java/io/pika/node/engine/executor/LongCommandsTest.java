@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -167,7 +168,7 @@ class LongCommandsTest {
     }
 
     @Override
-    public Reply.Err tooFew(int table, int slot) {
+    public Reply.@Nullable Err tooFew(int table, int slot) {
       return isBacklogged(table) ? Reply.error("TRYAGAIN") : null;
     }
   }
