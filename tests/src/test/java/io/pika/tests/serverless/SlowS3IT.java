@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Encrypted tables on MinIO, with latency added to each request. It prints the figures of docs/s3.md. */
+/** Encrypted tables on MinIO, with latency added to each request. It prints figures of docs/performance.md. */
 @Soak
 class SlowS3IT {
   /** A tenant may have 128 active tables. */
@@ -42,6 +42,7 @@ class SlowS3IT {
   /** Until then, the JIT compilers of seven processes take a third of two cores. */
   private static final Duration WARM_UP = Duration.ofSeconds(60);
   private static final String PUTS = "pika_object_store_requests_total{operation=\"put\"}";
+  private static final String UPLOADED = "pika_object_store_bytes_total{operation=\"put\"}";
 
   private FaultyS3 s3;
   private ServerlessCluster cluster;
@@ -224,8 +225,25 @@ class SlowS3IT {
       }
     }
     cluster.suspendAndTrim(table);
-    ServerlessCluster.await("folds and merges have ended", () -> metric("pika_storage_polled_tables") == 0);
+    awaitMerges(megabytes);
   }
+
+  /** Their time grows with the table, so each step has a deadline, and the uploaded bytes bound the whole. */
+  private void awaitMerges(int megabytes) {
+    long startNanos = System.nanoTime();
+    double before = metric(UPLOADED);
+    while (!isStorageIdle()) {
+      double seen = metric(UPLOADED);
+      assertThat((seen - before) / (1 << 20)).as("MB merged after the load").isLessThan(2.0 * megabytes);
+      Pause.millis(1000);
+      ServerlessCluster.await("folds and merges go on or end",
+          () -> isStorageIdle() || metric(UPLOADED) > seen);
+    }
+    System.out.printf("SlowS3IT: %d MB: merged %.0f MB in %d ms after the load%n", megabytes,
+        (metric(UPLOADED) - before) / (1 << 20), millisSince(startNanos));
+  }
+
+  private boolean isStorageIdle() { return metric("pika_storage_polled_tables") == 0; }
 
   private void restartStorageCold() {
     storage.kill();
