@@ -26,20 +26,23 @@ public final class RaftFiles {
   /** Passes on every entry of the log in order, committed or not. The consumer may throw {@link UncheckedIOException}. */
   public static void readLog(MemberDirectory member, Consumer<LogEntryProto> entries) throws IOException {
     try {
-      for (LogSegmentPath segment : segments(member.raft())) {
-        LogSegment.readSegmentFile(segment.getPath().toFile(), segment.getStartEnd(), SizeInBytes.ONE_MB,
-            CorruptionPolicy.EXCEPTION, null, entries);
+      for (Path path : segments(member.raft())) {
+        // Ratis deletes an empty open segment here, and returns null for it.
+        LogSegmentPath segment = LogSegmentPath.matchLogSegment(path);
+        if (segment != null) {
+          LogSegment.readSegmentFile(path.toFile(), segment.getStartEnd(), SizeInBytes.ONE_MB,
+              CorruptionPolicy.EXCEPTION, null, entries);
+        }
       }
     } catch (UncheckedIOException failure) {
       throw failure.getCause();
     }
   }
 
-  /** In the order of their entries. */
-  static List<LogSegmentPath> segments(Path raft) throws IOException {
+  /** In the order of their entries. It reads only names, so the log may be in use. */
+  static List<Path> segments(Path raft) throws IOException {
     return Directories.list(raft.resolve("current"), "log_(\\d+-|inprogress_)\\d+").stream()
-        .map(LogSegmentPath::matchLogSegment).sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
-        .toList();
+        .sorted(Comparator.comparingLong(TornTail::firstIndex)).toList();
   }
 
   /** The stored term, if the member has led and its stored configuration has no other voter. */

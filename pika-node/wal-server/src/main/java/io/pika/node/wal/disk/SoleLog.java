@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,7 +100,7 @@ public final class SoleLog implements AutoCloseable {
   }
 
   private static List<Segment> segments(MemberDirectory member) throws IOException {
-    return RaftFiles.segments(member.raft()).stream().map(LogSegmentPath::getPath).map(Segment::of).toList();
+    return RaftFiles.segments(member.raft()).stream().map(Segment::of).toList();
   }
 
   @Override

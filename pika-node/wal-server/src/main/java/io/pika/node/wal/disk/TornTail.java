@@ -84,7 +84,7 @@ public final class TornTail {
         .sorted(Comparator.comparingLong(TornTail::firstIndex)).toList();
   }
 
-  private static long firstIndex(Path segment) {
+  static long firstIndex(Path segment) {
     return Long.parseLong(segment.getFileName().toString().replaceFirst("\\D+(\\d+).*", "$1"));
   }
 

@@ -9,10 +9,14 @@ import io.pika.core.rpc.WalExecuteRequest;
 import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalWriter;
 import io.pika.node.wal.TestRecords;
+import io.pika.node.wal.disk.MemberDirectory;
+import io.pika.node.wal.disk.RaftFiles;
+import io.pika.node.wal.disk.SoleLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -115,6 +119,34 @@ final class SoleLogTest {
   }
 
   @Test
+  void aPurgeKeepsASegmentThatAwaitsItsFirstEntry() throws Exception {
+    appendMixedSizes();
+    cluster.stop(1);
+    MemberDirectory member = MemberDirectory.find(walDirectory(), 1, 1).orElseThrow();
+    Path created = Files.createFile(member.raft().resolve("current/log_inprogress_1000"));
+
+    SoleLog.purge(member, 999);
+
+    assertThat(created).exists();
+    assertThat(cluster.files(1, ".*/log_\\d+-\\d+")).isEmpty();
+  }
+
+  @Test
+  void aCrashBeforeASegmentsFirstEntryLosesNothing() throws Exception {
+    table.append(100);
+    cluster.stop(1);
+    MemberDirectory member = MemberDirectory.find(walDirectory(), 1, 1).orElseThrow();
+    List<Long> before = indexes(member);
+    Files.createFile(member.raft().resolve("current/log_inprogress_" + (before.getLast() + 1)));
+
+    assertThat(indexes(member)).isEqualTo(before);
+
+    cluster.startStandalone(reserve);
+    table.append(100);
+    table.verify();
+  }
+
+  @Test
   void aMissingSegmentIsRefused() throws Exception {
     table.append(100);
     cluster.stop(1);
@@ -126,6 +158,16 @@ final class SoleLogTest {
     cluster.startStandalone(reserve);
 
     eventually(() -> assertThat(cluster.status(1).getError()).contains("damaged", "is missing"));
+  }
+
+  private Path walDirectory() throws IOException {
+    return cluster.files(1, ".*/current/raft-meta").getFirst().resolve("../../../..").normalize();
+  }
+
+  private static List<Long> indexes(MemberDirectory member) throws IOException {
+    List<Long> indexes = new ArrayList<>();
+    RaftFiles.readLog(member, entry -> indexes.add(entry.getIndex()));
+    return indexes;
   }
 
   /** More than one segment, in entries that end anywhere in a block. */
