@@ -88,7 +88,7 @@ final class TenantsCommand extends MeasuringCommand {
         "--duration must be from --interval to 3600");
     check(!parts.contains(Part.SCALE) || deployment != Deployment.STANDALONE, "scale needs a cluster");
     check(tableCount >= 0, "--tables must not be negative");
-    checkRange("--connections", connections, 1, 10_000);
+    checkRange("--connections", connections, 1, 9_000);
     checkRange("--rounds", rounds, 1, 1000);
     check(
         !parts.contains(Part.SCALE)
