@@ -409,8 +409,8 @@ final class HttpConnection extends ChannelDuplexHandler implements Translator {
 
   /** Without the memory, the channel is unwritable, which stops the connection's commands and long replies. */
   private void reserveReplies() {
-    long bytes = state == State.CLOSING ? 0 : client.replyBytes();
-    boolean granted = memory.reserve(HttpMemory.PER_REPLY_BYTE * bytes, this::reserveReplies);
+    long bytes = state == State.CLOSING ? 0 : memory.reservationFor(client);
+    boolean granted = memory.reserve(bytes, this::reserveReplies);
     if (granted) {
       client.makeRoom();
     }

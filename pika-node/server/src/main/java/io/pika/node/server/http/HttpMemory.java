@@ -20,6 +20,8 @@ final class HttpMemory implements Holder {
   static final int PER_BODY_BYTE = 8;
   /** A reply is held as RESP, and twice as JSON. */
   static final int PER_REPLY_BYTE = 3;
+  /** A response is large above this part of the budget, which every tenant may hold. */
+  private static final int LARGE_RESPONSE_DIVISOR = 32;
 
   private final TenantMemory memory;
   private final ClientConnection connection;
@@ -50,6 +52,18 @@ final class HttpMemory implements Holder {
     }
     isWaiting = !granted;
     return granted;
+  }
+
+  long reservationFor(RespClient replies) {
+    return reservationFor(replies, memory.limitBytes());
+  }
+
+  /** A large response is reserved whole, because responses that grow side by side would fill the budget and wait for each other. */
+  static long reservationFor(RespClient replies, long limitBytes) {
+    long needed = PER_REPLY_BYTE * replies.replyBytes();
+    return needed <= limitBytes / LARGE_RESPONSE_DIVISOR
+        ? needed
+        : PER_REPLY_BYTE * Math.min(replies.projectedReplyBytes(), Exchange.MAX_RESPONSE_BYTES);
   }
 
   boolean isWaiting() { return isWaiting; }

@@ -76,6 +76,12 @@ final class RespClient {
     return heldBytes() + splitter.missingBytes();
   }
 
+  /** What all replies of the current call will take, if the rest are like those so far. */
+  long projectedReplyBytes() {
+    int begun = replies.size() + (splitter.size() > 0 ? 1 : 0);
+    return replyBytes() * Math.max(replies.size() + expected, begun) / Math.max(1, begun);
+  }
+
   /** See {@link ReplySplitter#makeRoom}. */
   void makeRoom() {
     splitter.makeRoom();
