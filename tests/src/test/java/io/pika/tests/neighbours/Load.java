@@ -13,6 +13,8 @@ import java.util.stream.Collectors;
 /** Runs all clients of a cell on the caller's thread, because they share the machine's cores with the servers. */
 final class Load {
   private static final long TICK_NANOS = Duration.ofMillis(50).toNanos();
+  /** More than the commands that read the counter. */
+  private static final int MIN_PROGRESS_COMMANDS = 100;
 
   private final Deployment deployment;
   private final List<Tenant> tenants;
@@ -52,10 +54,21 @@ final class Load {
 
   private boolean drive(Cell cell, List<HeavyClient> clients, Selector selector) throws IOException {
     long end = System.nanoTime() + cell.duration().toNanos();
+    long deadline = end + Tenant.TIMEOUT.toNanos();
+    long commands = cell.goal() == Goal.ANSWERED ? tenants.getFirst().commandsProcessed() : 0;
     long nextTick = System.nanoTime();
-    for (long now = nextTick; now - end < Tenant.TIMEOUT.toNanos(); now = System.nanoTime()) {
+    for (long now = nextTick;; now = System.nanoTime()) {
       if (now - end >= 0 && windDown(cell, clients)) {
         return true;
+      }
+      if (now - deadline >= 0) {
+        // Stopped clients leave finite work, whose duration depends on the machine. Only a stall fails it.
+        long before = commands;
+        commands = cell.goal() == Goal.ANSWERED ? tenants.getFirst().commandsProcessed() : 0;
+        if (commands - before < MIN_PROGRESS_COMMANDS) {
+          return false;
+        }
+        deadline = now + Tenant.TIMEOUT.toNanos();
       }
       if (now - nextTick >= 0) {
         nextTick = now + TICK_NANOS;
@@ -70,7 +83,6 @@ final class Load {
       }
       selector.selectedKeys().clear();
     }
-    return false;
   }
 
   /** Stops the clients that the goal no longer needs, and returns whether it is reached. */

@@ -53,6 +53,14 @@ record Tenant(String name, String password, String httpToken, String consoleToke
     return TestCluster.path(name + "/db0");
   }
 
+  long commandsProcessed() throws IOException {
+    try (RespConnection client = connect()) {
+      String prefix = "total_commands_processed:";
+      return client.call("INFO", "stats").text().lines().filter(line -> line.startsWith(prefix))
+          .mapToLong(line -> Long.parseLong(line.substring(prefix.length()))).findFirst().orElseThrow();
+    }
+  }
+
   /** Opens a connection and logs in; a refusal is an exception too. */
   RespConnection connect() throws IOException {
     RespConnection client = open();
