@@ -43,6 +43,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -65,6 +67,7 @@ class LocalGetTest {
   private final AtomicInteger calls = new AtomicInteger();
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
   private TableReads reads;
+  private Function<Duration, TableReads> readsWithTimeout;
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
@@ -85,8 +88,9 @@ class LocalGetTest {
         List.of(model.table(TableState.READY, Phase.ACTIVE, 1, 1)), List.of(), List.of()));
     ServiceChannels channels = new ServiceChannels(topology, CREDENTIALS);
     resources.push(channels);
-    reads = new ReadClient(topology, channels, Duration.ofMinutes(1), TimeoutClock.of(System::nanoTime),
-        server::direct).open(model.id, () -> model.extent().end());
+    readsWithTimeout = timeout -> new ReadClient(topology, channels, timeout,
+        TimeoutClock.of(System::nanoTime), server::direct).open(model.id, () -> model.extent().end());
+    reads = readsWithTimeout.apply(Duration.ofMinutes(1));
     resources.push(reads);
   }
 
@@ -143,6 +147,33 @@ class LocalGetTest {
     };
     assertThat(requireNonNull(get(new Limits(1, MB, MB), "key900").getFirst()).value())
         .isEqualTo(valueOf("key900"));
+  }
+
+  @Test
+  void aCallOutlastsItsTimeoutWhileTheGetBeforeItWorks() throws Exception {
+    get(new Limits(1, MB, MB), "key5");
+    Duration timeout = Duration.ofSeconds(3);
+    reads = readsWithTimeout.apply(timeout);
+    resources.push(reads);
+    AtomicInteger requests = new AtomicInteger();
+    long endNanos = System.nanoTime() + 2 * timeout.toNanos();
+    store.before = (_, key) -> {
+      if (!key.endsWith(".pack")) {
+        return;
+      }
+      boolean isFirst = requests.incrementAndGet() == 1;
+      while (System.nanoTime() - endNanos < 0) {
+        if (isFirst) {
+          Thread.onSpinWait();
+        } else {
+          LockSupport.parkNanos(endNanos - System.nanoTime());
+        }
+      }
+    };
+
+    assertThat(requireNonNull(get(new Limits(1, MB, MB), "key900").getFirst()).value())
+        .isEqualTo(valueOf("key900"));
+    assertThat(calls).hasPositiveValue();
   }
 
   @Test

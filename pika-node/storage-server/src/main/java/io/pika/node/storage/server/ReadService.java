@@ -253,6 +253,10 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
     }
     RowList found = RowList.forBlockingGet(
         new TableReads.Limits(get.getMaxEntries(), get.getEnoughBytes(), get.getMaxValueBytes()));
+    // If this read is slow, its caller repeats it as a call, which then waits for this thread.
+    KeepAlive progress = new KeepAlive(null, get::getTable);
+    progress.bindToCurrentThread();
+    unanswered.add(progress);
     try (OpenTables.Handle table = tables.acquire(get.getTable(), get.getWalRecovery())) {
       long misses = table.reader.misses();
       boolean _ = executeAndReport(table, get, keys, found);
@@ -262,6 +266,7 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
     } catch (StorageException | RuntimeException e) {
       LOG.debug("A read of table {} failed, and is left to a call", get.getTable(), e);
     } finally {
+      unanswered.remove(progress);
       result.complete(null);
     }
   }
@@ -435,8 +440,7 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
     Pools.stop(timer);
     queue.stop();
     Pools.stop(threads);
-    unanswered
-        .forEach(read -> read.stream.fail(StorageException.unavailable("the storage server is stopping")));
+    unanswered.forEach(read -> read.fail(StorageException.unavailable("the storage server is stopping")));
     tables.close();
   }
 }
