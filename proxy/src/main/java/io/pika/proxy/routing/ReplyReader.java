@@ -22,12 +22,18 @@ public final class ReplyReader {
   private static final int MIN_ELEMENT = 3;
   /** JSON.RESP of the deepest document, inside a transaction. */
   private static final int MAX_DEPTH = 136;
+  private static final int MAX_WINDOW = 256;
 
   private final ByteBuf bytes;
+  /** A copy of the bytes from windowStart to windowEnd. A slice of a pooled buffer runs several checks for each getByte. */
+  private final byte[] window;
+  private int windowStart;
+  private int windowEnd;
   private int at;
 
   private ReplyReader(ByteBuf bytes) {
     this.bytes = bytes;
+    this.window = new byte[Math.min(bytes.readableBytes(), MAX_WINDOW)];
     this.at = bytes.readerIndex();
   }
 
@@ -219,10 +225,20 @@ public final class ReplyReader {
   }
 
   private byte take() throws NonsenseException {
-    if (at >= bytes.writerIndex()) {
+    if (at >= windowEnd || at < windowStart) {
+      moveWindow();
+    }
+    return window[at++ - windowStart];
+  }
+
+  private void moveWindow() throws NonsenseException {
+    int length = Math.min(bytes.writerIndex() - at, window.length);
+    if (length <= 0) {
       throw new NonsenseException();
     }
-    return bytes.getByte(at++);
+    bytes.getBytes(at, window, 0, length);
+    windowStart = at;
+    windowEnd = at + length;
   }
 
   private void end() throws NonsenseException {

@@ -42,6 +42,17 @@ final class ReplyReaderTest {
   }
 
   @Test
+  void readsItemsAtEveryOffsetOfALongReply() {
+    for (int length = 0; length < 600; length++) {
+      String padding = "x".repeat(length);
+      String reply = "*5\r\n$" + length + "\r\n" + padding + "\r\n:12345678901\r\n$-1\r\n+OK\r\n$2\r\nab\r\n";
+      assertThat(open(reply)).as("after %d bytes", length).isEqualTo(
+          Reply.array(Reply.bulk(padding), Reply.of(12_345_678_901L), Reply.NIL, Reply.OK, Reply.bulk("ab")));
+      assertThat(open(reply.substring(0, reply.length() - 1))).isEqualTo(ReplyReader.NONSENSE);
+    }
+  }
+
+  @Test
   void whatMakesNoSenseIsAnErrorAndGivesTheBufferBack() {
     for (String bytes : List.of("", "x", ":\r\n", ":1", ":1\r", ":1\r\n:2\r\n", "$5\r\nab\r\n", "$2\r\nabcd",
         "$-2\r\n",
