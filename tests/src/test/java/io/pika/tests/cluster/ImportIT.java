@@ -45,6 +45,7 @@ class ImportIT {
   private static final int MANY = Sizes.of(10_000, 400_000);
   private static final int KILLS = Sizes.of(2, 8);
   private static final int TRIES = 3;
+  private static final int MAX_HEADER_BYTES = 1024;
   private static final int LOGGED = Sizes.of(1_000, 3_000);
   private static final int WRITES = Sizes.of(1_000, 150_000);
   private static final int PROGRAMS = Sizes.of(80, 10_000);
@@ -338,7 +339,7 @@ class ImportIT {
       JavaProcess process = start(cluster, table, source, "--state", state.toString());
       long before = reached;
       Awaitility.await().pollInterval(Duration.ofMillis(2)).atMost(PATIENCE)
-          .until(() -> !process.isAlive() || offset(state) > before);
+          .until(() -> !process.isAlive() || progress(state) > before);
       if (kills == KILLS || !process.isAlive()) {
         assertThat(process.awaitExit(PATIENCE)).as(process.log()).isZero();
         if (reached <= 0) {
@@ -354,7 +355,7 @@ class ImportIT {
         assertThat(state).doesNotExist();
         return;
       }
-      reached = Math.max(before, offset(state));
+      reached = Math.max(before, progress(state));
       process.kill();
       if (!Files.exists(state)) {
         // It had just become complete, and would rightly not begin again.
@@ -366,6 +367,12 @@ class ImportIT {
         assertThat(narrower.log()).contains("is the state of an import of");
       }
     }
+  }
+
+  /** Counts a checkpoint before the first key as 0: the table is still empty, so the import would start again. */
+  private static long progress(Path state) {
+    long offset = offset(state);
+    return offset > MAX_HEADER_BYTES ? offset : Math.min(offset, 0);
   }
 
   /** How far an import has come; 0: nowhere yet, -1: it has not begun. */
