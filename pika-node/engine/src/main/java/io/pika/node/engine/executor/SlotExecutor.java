@@ -335,11 +335,14 @@ public final class SlotExecutor {
     return at;
   }
 
-  /** The first tasks as far as they are of one stripe, for a worker. What follows a refused one must be refused too: not there. */
+  /**
+   * The first tasks as far as they are of one stripe, for a worker. What follows a refused one must be refused too: not there. They are
+   * also of one client, because all of them wait if the first needs remote data.
+   */
   private List<SlotTask> togetherAt(List<SlotTask> tasks, int stripe, Map<Slot, Verdict> refused) {
     int size = 1;
     while (size < tasks.size() && stripe(tasks.get(size)) == stripe
-        && !isRefused(tasks.get(size), refused)) {
+        && tasks.get(size).client() == tasks.getFirst().client() && !isRefused(tasks.get(size), refused)) {
       size++;
     }
     return tasks.subList(0, size).stream().map(SlotTask::waiting).toList();
