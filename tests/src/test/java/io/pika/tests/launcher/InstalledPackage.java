@@ -7,6 +7,7 @@ import io.pika.tests.launcher.Launcher.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,8 @@ import java.util.Map;
  */
 record InstalledPackage(Path archive, Path home, Path tools) {
   private static final String NOBODY = "65534";
+  /** {@code pika train} gives up a run after 15 minutes. */
+  private static final Duration TRAINING_TIMEOUT = Duration.ofMinutes(16);
 
   static InstalledPackage create(Path directory) throws Exception {
     assumeTrue(Files.notExists(Launcher.root().resolve("dashboard-web/target/without-console")),
@@ -39,7 +42,7 @@ record InstalledPackage(Path archive, Path home, Path tools) {
             chmod 755 .
             for tool in bash env dirname readlink nohup cksum wc cat head base64 tee redis-cli; do ln -s "$(command -v $tool)" tools/; done
             """,
-        archive.toString()));
+        archive.toString()), TRAINING_TIMEOUT);
     assertThat(unpack.exitCode()).as(unpack.err()).isZero();
     String name = archive.getFileName().toString().replace(".tar.gz", "");
     return new InstalledPackage(archive, directory.resolve("my programs").resolve(name),

@@ -1,5 +1,6 @@
 package io.pika.tests.launcher;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.cli.local.ClusterDir;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -88,14 +88,22 @@ record Launcher(Path temporary, Path dir, Path script, List<String> prefix) {
 
   /** Runs any program as the launcher's user. */
   Run execute(List<String> command) throws Exception {
+    return execute(command, PATIENCE);
+  }
+
+  Run execute(List<String> command, Duration timeout) throws Exception {
     File out = Files.createTempFile(temporary, "out", "").toFile();
     File err = Files.createTempFile(temporary, "err", "").toFile();
     Process process = builder(command).redirectOutput(out).redirectError(err).start();
     try {
-      assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).as("%s ends", command)
+      assertThat(process.waitFor(timeout))
+          .as("%s ends; it printed: %s", command, new String(Files.readAllBytes(err.toPath()), UTF_8))
           .isTrue();
     } finally {
+      // Children that outlive a timeout would load the machine during later suites.
+      List<ProcessHandle> children = process.isAlive() ? process.descendants().toList() : List.of();
       process.destroyForcibly();
+      children.forEach(ProcessHandle::destroyForcibly);
     }
     return new Run(process.exitValue(), Files.readString(out.toPath()), Files.readString(err.toPath()));
   }
