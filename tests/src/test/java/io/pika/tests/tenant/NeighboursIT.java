@@ -92,6 +92,8 @@ class NeighboursIT {
     cluster.setCompute(NOISY + "/db0", "shared");
     call(CLUSTER.connect(NOISY), "FLUSHALL", "SET k v");
     cluster.awaitRunsOn(NOISY + "/db0", "shared");
+    // The first login by this name costs a full password hash, which a busy gateway takes many seconds for. The attacks reuse it.
+    CLUSTER.connect(NOISY + "/db0");
     assertThat(cluster.compute(NOISY + "/db0")).isEqualTo(cluster.compute(QUIET.getFirst() + "/db0"));
   }
 
@@ -207,6 +209,9 @@ class NeighboursIT {
     Member node = cluster.compute(NOISY + "/db0").orElseThrow();
     attack(0, (client, _) -> note(client.call(ENDLESS.split(" "))));
     ServerlessCluster.await("a script has reached its time limit", () -> !refusals.isEmpty());
+    assertThat(refusals.keySet())
+        .allMatch(
+            text -> text.contains("exceeded the time limit") || text.startsWith("ERR Error running script"));
     cluster.pool().destroy(node);
     awaitProgress();
     cluster.awaitRunsOn(NOISY + "/db0", "dedicated");
@@ -254,7 +259,7 @@ class NeighboursIT {
             attack.run(client, round++);
           }
         } catch (IOException closed) {
-          refusals.merge("closed", 1, Integer::sum);
+          refusals.merge("closed: " + closed.getClass().getSimpleName(), 1, Integer::sum);
         }
       }
     });
